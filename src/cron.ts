@@ -14,6 +14,7 @@ import { occasionAt, occasionByCron } from "./cron/occasion.ts";
 import { readLoopOptions, readOverdueOptions, readTriggerOptions } from "./cron/options.ts";
 import { hasFinishedSince } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
+import { takeName } from "./cron/taken-names.ts";
 import { MAX_AGE } from "./cron/time.ts";
 import type {
   AtOption,
@@ -42,11 +43,12 @@ export type {
  * Runs a job on one instance whenever `cron` is due, until `close()` is called or the signal aborts. Its timer keeps the
  * process alive. The job runs under the lock `name`, so it never overlaps another run, or a `request` with that name.
  *
- * A run waits for the lock and through outages until the next one is due, which then replaces it. If the job has run
- * before, a new process makes up for the latest due time, provided that it was within five minutes or the job is
- * `repeatable`. New processes start one run at most five times, in case it is what crashes them.
+ * A run waits for the lock and through outages until the next one is due, which then replaces it. If the history
+ * shows that the latest due time was missed, a new process makes up for it within `wait`, and otherwise tells `onError`.
+ * For several expressions, call this with the same name and function for each.
  *
- * The last 20 runs are stored on the backend for 35 days, as the lock's single-flight result. `deleteResult` forgets them.
+ * The last 20 runs are stored as the lock's single-flight result, until 35 days after the next due time. `deleteResult`
+ * forgets them.
  * Of the instance's defaults, only those apply that this function also accepts, apart from `wait`.
  *
  * @param locks An instance from `createLocks`.
@@ -56,8 +58,8 @@ export type {
  *   it holds the lock and that signal has not aborted, unless it returns a `Response` with a status of 400 or above, an
  *   event stream, a generator or an Observable that has not started.
  * @returns Resolves once the schedule has stopped, and its last run has ended or lost its lock.
- * @throws {LockOptionsError} immediately, if an argument is invalid, or in a Cloudflare Worker or the Edge runtime. Any
- *   other error goes to `onError`.
+ * @throws {LockOptionsError} synchronously, if an argument is invalid, if these locks are scheduling another function
+ *   under this name, or in a Cloudflare Worker or the Edge runtime. Any other error goes to `onError`.
  * @example
  * ```ts
  * import { schedule } from "holdfast/cron";
@@ -68,7 +70,7 @@ export type {
  * }
  * ```
  */
-export async function schedule(
+export function schedule(
   locks: Locks,
   name: string,
   options: ScheduleOptions,
@@ -83,9 +85,13 @@ export async function schedule(
 
   const loopSettings = readLoopOptions(options, context.clock.now());
   // A shutdown can begin before the application has finished starting.
-  if (context.closing) return;
+  if (context.closing) return Promise.resolve();
 
-  await new ScheduleLoop(createJob(locks, "schedule", name, loopSettings.lockOptions, job), loopSettings).run();
+  const scheduledJob = createJob(locks, "schedule", name, loopSettings.lockOptions, job);
+  if (scheduledJob.settings.signal?.aborted) return Promise.resolve();
+
+  const freeName = takeName(scheduledJob, loopSettings.expression);
+  return new ScheduleLoop(scheduledJob, loopSettings).run().finally(freeName);
 }
 
 /**

@@ -51,7 +51,7 @@ async function measureSchedules(url: string, count: number, timeZone: string): P
   try {
     const heapBefore = measureHeap();
     const creation = process.cpuUsage();
-    for (let index = 0; index < count; index++) schedule(locks, `job ${index}`, options, job).catch(started.reject);
+    for (let index = 0; index < count; index++) void schedule(locks, `job ${index}`, options, job);
     if (Date.now() >= dueAt) throw new Error("the schedules were due before all of them had been created");
     await sleep(0);
     const creationCpu = cpuSince(creation);

@@ -11,7 +11,8 @@ import { toDate } from "./time.ts";
 import type { LastRun } from "./types.ts";
 
 /**
- * Returns the run of a job with the latest scheduled time, or `undefined` if none has started for 35 days.
+ * Returns the run of a job with the latest scheduled time, or `undefined` if it has none on record. A history expires 35
+ * days after the next due time, or with `at`, after the last run.
  *
  * @param locks An instance from `createLocks`.
  * @param name The name that was passed to `schedule` or `runScheduled`.

@@ -1,27 +1,36 @@
 // When `schedule` makes a call. It asks which period is current instead of counting ticks, so nothing piles up behind a
 // slow run. Times and durations are in milliseconds.
-import { isLockError, type LockLostError, LockTimeoutError } from "../api/errors.ts";
-import { printLine } from "../core/default-log.ts";
+import { isLockError, type LockLostError } from "../api/errors.ts";
 import { createDeferred } from "../core/deferred.ts";
 import { onAbort } from "../core/send/abort-listeners.ts";
 import { Cancellation, cancelledError } from "../core/send/cancellation.ts";
 import { sleep } from "../core/send/timers.ts";
 import type { Job } from "./job.ts";
-import type { Occasion } from "./occasion.ts";
+import { logError } from "./log.ts";
+import { type DueTime, occasionOfSchedule } from "./occasion.ts";
 import type { LoopSettings } from "./options.ts";
+import { waitForTurn } from "./pacing.ts";
 import { ScheduledRun } from "./scheduled-run.ts";
-import { formatTime, isEarlyForNext, isWithin, MAX_AGE, MINUTE, type Period, SECOND } from "./time.ts";
+import { isEarlyForNext, isWithin, MINUTE, NEVER, type Period, SECOND } from "./time.ts";
 
 /** A timer does not notice that the machine was suspended or its clock was changed. */
 const MAX_SLEEP = 5 * MINUTE;
 
-/** How late a new process still makes up for a run that is not repeatable, as when a restart spans its due time. */
-const MAX_STARTUP_DELAY = 5 * MINUTE;
+/** An instance whose job has failed lets the others repeat it first, because the cause may be its own. */
+const HEAD_START = SECOND;
+
+/** What this loop has done about one due time. */
+interface Due extends DueTime {
+  hasStarted: boolean;
+  /** When to make the next call for it. */
+  callAt: number;
+}
 
 export class ScheduleLoop {
   readonly #job: Job;
   readonly #options: LoopSettings;
   readonly #stop = new Cancellation();
+  #wake: (() => void) | undefined;
 
   constructor(job: Job, options: LoopSettings) {
     this.#job = job;
@@ -45,60 +54,44 @@ export class ScheduleLoop {
 
   async #runPeriods(): Promise<void> {
     const { clock } = this.#job.context;
-    const { expression } = this.#options;
-
-    let period = expression.periodAt(clock.now());
-    await this.#makeUpFor(period);
+    const startupAt = clock.now();
+    const period = this.#options.expression.periodAt(startupAt);
+    let due: Due = { period, startupAt, hasStarted: false, callAt: -Infinity };
 
     while (!this.#stop.cancelled) {
       const now = clock.now();
-      if (isWithin(period, now)) {
-        await sleep(clock, Math.min(period.end - now, MAX_SLEEP), this.#stop).catch(() => {});
-        continue;
-      }
+      if (!isWithin(due.period, now)) due = this.#findDueAfter(due.period, now);
 
-      // If the clock was set back, no due time has passed.
-      const isDue = now >= period.end;
-      period = expression.periodAt(now);
-      if (isDue) await this.#runDue(period);
+      if (now >= due.callAt) await this.#call(due);
+      else await this.#sleep(Math.min(due.callAt, due.period.end) - now);
     }
   }
 
-  async #makeUpFor(period: Period): Promise<void> {
-    const now = this.#job.context.clock.now();
-    if (!this.#options.repeatable && now - period.start > MAX_STARTUP_DELAY) return;
-    if (isEarlyForNext(period, now)) return;
-    if (now >= this.#deadlineOf(period)) return;
-
-    await this.#call({ ...this.#occasionIn(period, now), isStartup: true });
+  #findDueAfter(previous: Period, now: number): Due {
+    const period = this.#options.expression.periodAt(now);
+    // If the clock was set back, no due time has passed.
+    const isDue = now >= previous.end && !isEarlyForNext(period, now);
+    return { period, hasStarted: false, callAt: isDue ? now : NEVER };
   }
 
-  async #runDue(period: Period): Promise<void> {
-    const now = this.#job.context.clock.now();
-    if (isEarlyForNext(period, now)) return;
-
-    if (now < this.#deadlineOf(period)) await this.#call(this.#occasionIn(period, now));
-    else void this.#report(missedRunError(this.#job.keys.name, period, now));
-  }
-
-  /** When it is too late to start the period's run. */
-  #deadlineOf({ start, end }: Period): number {
-    const { wait = Infinity } = this.#options;
-    return Math.min(end, start + wait, start + MAX_AGE);
-  }
-
-  #occasionIn(period: Period, now: number): Occasion {
-    // A shorter wait might not leave time for a round trip.
-    const wait = Math.max(Math.ceil(this.#deadlineOf(period) - now), SECOND);
-    return { time: period.start, repeatable: this.#options.repeatable, wait, period };
+  #sleep(ms: number): Promise<void> {
+    const onSleep = (wake: () => void) => {
+      this.#wake = wake;
+    };
+    return sleep(this.#job.context.clock, Math.min(ms, MAX_SLEEP), this.#stop, onSleep).catch(() => {});
   }
 
   /** Resolves when the call has ended or has lost its lease, because a job that hangs must not stop the schedule. */
-  #call(occasion: Occasion): Promise<void> {
+  async #call(due: Due): Promise<void> {
+    const { context } = this.#job;
+    const endTurn = await waitForTurn(context, this.#stop);
+    if (this.#stop.cancelled) return endTurn();
+
     const ended = createDeferred();
     let loss: LockLostError | undefined;
 
-    const run = new ScheduledRun(this.#job, occasion, {
+    const run = new ScheduledRun(this.#job, occasionOfSchedule(due, this.#options, context.clock.now()), {
+      onAttempted: endTurn,
       onUsedUp: (error) => void this.#report(error),
       onLost: (error) => {
         loss = error;
@@ -111,11 +104,22 @@ export class ScheduleLoop {
       if (loss && isCausedByLoss(error, loss)) return;
       void this.#report(error);
     };
-    void run
-      .run()
-      .catch(onError)
-      .then(() => ended.resolve());
-    return ended.promise;
+    const onEnd = () => {
+      endTurn();
+      this.#planRepeat(due, run);
+      ended.resolve();
+    };
+
+    due.callAt = NEVER;
+    void run.run().catch(onError).then(onEnd);
+    await ended.promise;
+  }
+
+  /** Only once the job has returned, because one that has lost its lock may still be working. */
+  #planRepeat(due: Due, { hasStarted, repeatAt }: ScheduledRun): void {
+    due.hasStarted ||= hasStarted;
+    due.callAt = due.hasStarted ? repeatAt + HEAD_START : repeatAt;
+    this.#wake?.();
   }
 
   /** Never rejects. If `onError` fails, the default log gets the error that it was given. */
@@ -131,28 +135,7 @@ export class ScheduleLoop {
   }
 }
 
-function missedRunError(lockName: string, { start }: Period, now: number): LockTimeoutError {
-  return new LockTimeoutError(
-    `Did not start the run of ${JSON.stringify(lockName)} at ${formatTime(start)}, because this process was paused or busy with the previous run until "wait" had passed. Increase "wait".`,
-    { lockName, waited: Math.round(now - start), attempts: 0, holder: undefined },
-  );
-}
-
 /** Node.js wraps the reason of a signal in an `AbortError`. */
 function isCausedByLoss(error: unknown, { lockName }: LockLostError): boolean {
   return [error, Object(error).cause].some((each) => isLockError(each, "LOST") && each.lockName === lockName);
-}
-
-function logError({ context, keys: { name } }: Job, error: unknown): void {
-  const backendText = isLockError(error, "BACKEND") ? Object(error.cause).message : undefined;
-  const message = `Scheduled job ${JSON.stringify(name)} failed: ${describeError(error)}`;
-  printLine({ kind: "schedule", name, message, backendText }, context.clock);
-}
-
-/** A job can throw anything, including an object that cannot be converted to a string. */
-function describeError(error: unknown): string {
-  if (Object(error) !== error) return String(error);
-
-  const { message } = error as { message?: unknown };
-  return typeof message === "string" ? message : 'it threw an object without a message. Pass "onError" to see it.';
 }

@@ -1,7 +1,9 @@
 // Which run a call is for. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
 import type { Settings } from "../core/settings.ts";
-import { formatTime, isEarlyForNext, MAX_AGE, MINUTE, mayBeForNext, type Period } from "./time.ts";
+import type { Expression } from "./expression.ts";
+import type { LoopSettings } from "./options.ts";
+import { formatTime, isEarlyForNext, MAX_AGE, MINUTE, mayBeForNext, type Period, SECOND } from "./time.ts";
 
 export interface Occasion {
   /** The scheduled time. */
@@ -15,8 +17,23 @@ export interface Occasion {
   readonly triggeredAt?: number;
   /** What such a call is for if it is too late to be a duplicate. Only set near the end of the period. */
   readonly next?: Occasion;
-  /** Set if `schedule` has just been called, and makes up for a run that was due before. */
-  readonly isStartup?: boolean;
+  /** Set if `schedule` makes the call. */
+  readonly schedule?: {
+    readonly expression: Expression;
+    /** Whether the schedule began after the due time, and has yet to start the run. */
+    readonly isNew: boolean;
+    /** Whether it is too late to start the run, so that the call only reads the history. */
+    readonly isLate: boolean;
+  };
+}
+
+/** A due time of `schedule`. */
+export interface DueTime {
+  readonly period: Period;
+  /** When the schedule began, if that was after the due time. */
+  readonly startupAt?: number;
+  /** Whether this schedule has already started the run. */
+  readonly hasStarted: boolean;
 }
 
 /** One call to `runScheduled`. */
@@ -29,6 +46,29 @@ export interface Trigger {
 
 /** The default `maxHold` and two default TTLs. Another instance may have those, even if this call has shorter ones. */
 const MIN_REPEATABLE_WAIT = 16 * MINUTE;
+
+/**
+ * By default, a new process only makes up for a run that a restart has spanned. Later, it cannot tell a miss from a run by
+ * hand or a record that the backend has lost, which only a repeatable job tolerates.
+ */
+const MAX_STARTUP_DELAY = 5 * MINUTE;
+
+export function occasionOfSchedule(due: DueTime, options: LoopSettings, now: number): Occasion {
+  const { period, startupAt, hasStarted } = due;
+  const { expression, repeatable, wait = Infinity } = options;
+  const deadline = Math.min(period.end, period.start + wait, period.start + MAX_AGE);
+  const isLate = now >= deadline || isEarlyForNext(period, now) || beganTooLate(due, options);
+
+  // A shorter wait might not leave time for a round trip.
+  const timeLeft = Math.max(Math.ceil((isLate ? period.end : deadline) - now), SECOND);
+  const isNew = startupAt !== undefined && !hasStarted;
+  return { time: period.start, repeatable, wait: timeLeft, period, schedule: { expression, isNew, isLate } };
+}
+
+function beganTooLate({ period, startupAt = period.start }: DueTime, { repeatable, wait }: LoopSettings): boolean {
+  if (repeatable || wait !== undefined) return false;
+  return startupAt - period.start > MAX_STARTUP_DELAY;
+}
 
 export function occasionAt(time: number, trigger: Trigger): Occasion {
   return { time, repeatable: trigger.repeatable, wait: chooseWait(trigger, Infinity) };

@@ -1,14 +1,12 @@
 // Validates the options, apart from those that every lock has. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
 import { DAY } from "../core/duration.ts";
-import { readDuration, readObject, rejectIfSeconds, rejectOption, rejectUnsupported } from "../core/validation.ts";
-import { type Expression, readExpression } from "./expression.ts";
+import { readDuration, readObject, rejectIfSeconds, rejectOption } from "../core/validation.ts";
+import { type Expression, readExpression, readTriggerExpression } from "./expression.ts";
 import { formatTime, MAX_AGE, MAX_LEAD, MINUTE, SECOND, toDate } from "./time.ts";
 
-const CRON_OPTIONS = ["cron", "timeZone"];
-const JOB_OPTIONS = [...CRON_OPTIONS, "repeatable", "wait", "ttl", "maxHold", "commandTimeout", "owner", "signal"];
+const JOB_OPTIONS = ["cron", "timeZone", "repeatable", "wait", "ttl", "maxHold", "commandTimeout", "owner", "signal"];
 
-const INSTEAD_OF_EVERY = 'Pass your schedule as "cron", such as "0 * * * *", and add "timeZone" unless it is in UTC.';
 const SAME_ON_EVERY_INSTANCE = 'Pass the time for which the run was scheduled, or use "cron" if you do not know it.';
 
 interface JobSettings {
@@ -38,7 +36,7 @@ export function readTriggerOptions(options: unknown, now: number): TriggerSettin
     throw new LockOptionsError('"timeZone" only applies to "cron". Remove it, because "at" is an exact time.');
   }
 
-  const when = at === undefined ? readExpression({ cron, timeZone }, now) : readAt(at, now);
+  const when = at === undefined ? readTriggerExpression({ cron, timeZone }, now) : readAt(at, now);
   return { when, ...readJobOptions(others) };
 }
 
@@ -51,16 +49,16 @@ export function readLoopOptions(options: unknown, now: number): LoopSettings {
 }
 
 export function readOverdueOptions(options: unknown, now: number): { expression: Expression; grace: number } {
-  const { grace = "1h", ...others } = readObject(options, "options", [...CRON_OPTIONS, "grace"]) as { grace?: unknown };
+  const known = [...JOB_OPTIONS, "onError", "grace"];
+  const { grace = "1h", ...others } = readObject(options, "options", known) as { grace?: unknown };
   rejectIfSeconds("grace", grace);
-  return { expression: readExpression(others, now), grace: readDuration("grace", grace, 0, 31 * DAY) };
+  return { expression: readTriggerExpression(others, now), grace: readDuration("grace", grace, 0, 31 * DAY) };
 }
 
 function readOptions(caller: string, options: unknown, known: readonly string[]): Record<string, unknown> {
   if (typeof options === "function") {
     throw new LockOptionsError(`Options go before the job: ${caller}(locks, name, { cron: "0 * * * *" }, job).`);
   }
-  rejectUnsupported(caller, options, ["every"], INSTEAD_OF_EVERY);
   return readObject(options, "options", known) as Record<string, unknown>;
 }
 
@@ -72,7 +70,7 @@ function readJobOptions({ repeatable = false, wait, ...lockOptions }: Record<str
 function readAt(at: unknown, now: number): number {
   const time = toDate(timeOf(at)).getTime();
   if (Number.isNaN(time)) {
-    rejectOption("at", at, "a valid Date, Instant or ZonedDateTime, or the controller of a Cloudflare cron trigger");
+    rejectOption("at", at, "a valid Date, Instant or ZonedDateTime, Cloudflare's controller or Vercel's metadata");
   }
 
   const subject = `"at" is ${formatTime(time)}`;
@@ -88,12 +86,16 @@ function readAt(at: unknown, now: number): number {
 
 /** Returns `NaN` for a value without a time. */
 function timeOf(at: unknown): number {
-  // Jest runs tests with their own `Date`.
-  if (Object.prototype.toString.call(at) === "[object Date]") return Number(at);
+  if (isDate(at)) return Number(at);
 
-  const { epochMilliseconds, scheduledTime } = Object(at);
+  const { epochMilliseconds, scheduledTime, scheduledAt } = Object(at);
   if (typeof epochMilliseconds === "number") return epochMilliseconds;
   // Two deliveries of one event can differ by up to 59 seconds.
   if (typeof scheduledTime === "number") return Math.floor(scheduledTime / MINUTE) * MINUTE;
+  // A Vercel Schedule that runs on demand has the current time.
+  if (isDate(scheduledAt)) return Math.floor(Number(scheduledAt) / SECOND) * SECOND;
   return Number.NaN;
 }
+
+/** Jest runs tests with their own `Date`. */
+const isDate = (value: unknown): boolean => Object.prototype.toString.call(value) === "[object Date]";

@@ -1,13 +1,16 @@
 // What a job's history says about a call, and how a run changes it. Times and durations are in milliseconds.
-import { LockOptionsError } from "../api/errors.ts";
+import { LockOptionsError, LockTimeoutError } from "../api/errors.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
 import type { Occasion } from "./occasion.ts";
-import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD } from "./time.ts";
+import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD, MINUTE, SECOND } from "./time.ts";
 
 const MAX_RUNS = 20;
 
-/** Without a limit, a job that crashes its process would start again with every restart. */
-const MAX_RESUMES = 5;
+/** `schedule` leaves this long between the first two starts of a run, and triples it for each further one. */
+const FIRST_PAUSE = 10 * SECOND;
+
+/** A new process may bring a fix, so its pause is shorter for this many starts. The job may also be what crashes it. */
+const NEW_PROCESS = { maxPause: 60 * MINUTE, maxStarts: 12 };
 
 export const NO_RUNS: History = { runs: [] };
 
@@ -15,7 +18,9 @@ export const NO_RUNS: History = { runs: [] };
 export interface Plan {
   /** That of the interrupted run, if the call repeats one. */
   readonly scheduledAt: number;
-  readonly resumes: number;
+  readonly repeats: number;
+  /** Set if the call has to leave a pause after the previous start. */
+  readonly notBefore?: number;
 }
 
 interface Call {
@@ -55,8 +60,12 @@ export function planStart(history: History, call: Call): Plan | undefined {
   }
 
   if (isSuperseded(history, call)) return undefined;
-  if (!run) rejectIfForgotten(history, call);
-  return { scheduledAt: run?.scheduledAt ?? occasion.time, resumes: countResumes(history, run, call) };
+  if (run) return planRepeat(history, run, call);
+  if (!wasDue(history, call)) return undefined;
+  if (occasion.schedule?.isLate) throw missedRunError(call);
+
+  rejectIfForgotten(history, call);
+  return { scheduledAt: occasion.time, repeats: 0 };
 }
 
 function findRun({ runs }: History, { time, period }: Occasion): Run | undefined {
@@ -65,6 +74,7 @@ function findRun({ runs }: History, { time, period }: Occasion): Run | undefined
 
 function mayStartAgain(run: Run, { occasion, isOwn }: Call): boolean {
   if (run.finishedAt !== undefined) return false;
+  if (occasion.schedule?.isLate) return false;
   return occasion.repeatable || isOwn(run);
 }
 
@@ -107,17 +117,36 @@ function rejectIfForgotten({ runs }: History, { name, occasion: { time }, now }:
   );
 }
 
-/** Returns how many starts of the run will have come from startups, including this call's. Throws above the limit. */
-function countResumes(history: History, run: Run | undefined, { name, occasion, isOwn }: Call): number {
-  const resumes = run === findLastStart(history) ? (history.resumes ?? 0) : 0;
-  if (!occasion.isStartup) return resumes;
-  if (run && isOwn(run)) return resumes;
-  if (resumes < MAX_RESUMES) return resumes + 1;
+/** A new process may have brought an edited expression, whose past due times nobody has missed. */
+function wasDue(history: History, { occasion: { time, schedule }, now }: Call): boolean {
+  if (!schedule?.isNew) return true;
+  if (history.next !== undefined) return time >= history.next;
 
-  throw new Error(
-    `The run of ${JSON.stringify(name)} at ${formatTime(occasion.time)} is not resumed, because ${MAX_RESUMES} new processes have already started it. Check whether the job crashes its process.`,
+  const lastTime = pastRunsOf(history, now).at(-1)?.scheduledAt;
+  return lastTime !== undefined && schedule.expression.periodAt(lastTime).start === lastTime;
+}
+
+function missedRunError({ name, occasion: { time }, now }: Call): LockTimeoutError {
+  return new LockTimeoutError(
+    `The run of ${JSON.stringify(name)} at ${formatTime(time)} is not on record, and it is too late to start it, because this process was down, paused or busy. Run the job by hand if nobody has, and set a longer "wait" to allow a later start.`,
+    { lockName: name, waited: now - time, attempts: 0, holder: undefined },
   );
 }
+
+function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn }: Call): Plan {
+  const { scheduledAt, startedAt } = run;
+  const earlierRepeats = run === findLastStart(history) ? (history.repeats ?? 0) : 0;
+  if (isOwn(run)) return { scheduledAt, repeats: earlierRepeats };
+
+  const repeats = earlierRepeats + 1;
+  if (!schedule) return { scheduledAt, repeats };
+
+  const maxPause = schedule.isNew && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
+  return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats), maxPause) };
+}
+
+/** Returns the time from a start with this many `repeats` to the next one. */
+export const pauseAfter = (repeats: number): number => FIRST_PAUSE * 3 ** repeats;
 
 /** Returns the run that started last. */
 export function findLastStart({ runs }: History): Run | undefined {

@@ -21,19 +21,36 @@ import { type ResultStore, reportRefusal } from "../single-flight/result-store.t
 import { AnyResult, NewerHistory } from "./history-flight.ts";
 import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
 import type { Occasion } from "./occasion.ts";
-import { correctOccasion, findRunInProgress, NO_RUNS, type Plan, planStart, readHistory, withRun } from "./runs.ts";
+import {
+  correctOccasion,
+  findRunInProgress,
+  NO_RUNS,
+  type Plan,
+  pauseAfter,
+  planStart,
+  readHistory,
+  withRun,
+} from "./runs.ts";
 import { confirmSlowRun } from "./slow-run.ts";
 import { StopGuard } from "./stop-guard.ts";
-import { toDate } from "./time.ts";
+import { findOtherExpressions } from "./taken-names.ts";
+import { NEVER, toDate } from "./time.ts";
 import type { ScheduledLease } from "./types.ts";
 
-/** Outlasts the longest interval, and the oldest `at`. */
+/** Outlasts the oldest `at`. It counts from the next due time, so that a quarterly job keeps its history. */
 const HISTORY_TTL = 35 * DAY;
 
 /** How often a start that was not stored is tried again without a delay. */
 const PROMPT_RETRIES = 2;
 
+/** What a call records, besides the earlier runs. */
+interface Start extends Pick<History, "next" | "repeats"> {
+  readonly run: Run;
+}
+
 interface Listeners {
+  /** An attempt has ended, with or without a response. */
+  onAttempted?(): void;
   /** The call was stopped after it had sent a start, so no other will run the job. By default, this emits an event. */
   onUsedUp?(error: LockBackendError): void;
   /** The lease has ended with a loss, although the job may never return. */
@@ -49,6 +66,8 @@ interface Listeners {
 export class ScheduledRun {
   /** Whether the call has rejected because `close` or the signal ended its wait. */
   wasStopped = false;
+  /** When `schedule` may start the run again, if this call has left it unfinished. */
+  repeatAt: number = NEVER;
   readonly #job: Job;
   readonly #context: Context;
   readonly #listeners: Listeners;
@@ -66,7 +85,7 @@ export class ScheduledRun {
   /** Set if the history has ended the wait with an error. */
   #refusal: unknown;
   /** The starts that this call has sent, by their fencing tokens. The job has run under none of them. */
-  readonly #starts = new Map<number, Run>();
+  readonly #starts = new Map<number, Start>();
   #unstoredStarts = 0;
   /** Whether the last attempt has released its grant. */
   #hasReleased = false;
@@ -78,7 +97,7 @@ export class ScheduledRun {
     this.#listeners = listeners;
     this.#occasion = occasion;
     this.#waitEndsAt = context.clock.now() + occasion.wait;
-    this.#plan = { scheduledAt: occasion.time, resumes: 0 };
+    this.#plan = { scheduledAt: occasion.time, repeats: 0 };
     this.#results = openResultStore(context, this.#flight);
 
     const settings = { ...job.settings, wait: occasion.wait, signal: undefined };
@@ -87,11 +106,17 @@ export class ScheduledRun {
     this.#guard = new StopGuard(job, this.#acquisition);
   }
 
+  get hasStarted(): boolean {
+    return this.#starts.size > 0;
+  }
+
   /** Resolves to whether the job has run. */
   run(): Promise<boolean> {
     const { keys, settings, work, watch } = this.#job;
     const run = (watched: JobFunction) => this.#waitAndRun(watched);
-    const ran = watch ? watch(keys.name, work as (lease: Lease) => unknown, run, "busy", settings) : run(work);
+    // A late call only reads, which is no wait for a lock.
+    const isTraced = watch && !this.#occasion.schedule?.isLate;
+    const ran = isTraced ? watch(keys.name, work as (lease: Lease) => unknown, run, "busy", settings) : run(work);
     return keepAlive(settings.waitUntil, ran);
   }
 
@@ -115,6 +140,7 @@ export class ScheduledRun {
       return result;
     };
     await runAndRelease(hold, runJob, () => this.#storeFinish(hold));
+    this.repeatAt = NEVER;
     return true;
   }
 
@@ -141,12 +167,13 @@ export class ScheduledRun {
 
   /** Returns the run that seems to have taken up the rest of the period, in which case the next run replaces this one. */
   #findSlowRun(error: unknown): Run | undefined {
-    const { period } = this.#occasion;
+    const { period, schedule } = this.#occasion;
+    if (schedule?.isLate) return undefined;
     // A timeout with a cause has ended in an outage.
     if (!isLockError(error, "TIMEOUT") || error.cause) return undefined;
     if (!period || this.#waitEndsAt < period.end) return undefined;
     // The unfinished run may be this call's own, which no job has begun.
-    if (this.#starts.size > 0) return undefined;
+    if (this.hasStarted) return undefined;
 
     // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
     const findIn = (history: History) => findRunInProgress(history, this.#now(), this.#job.settings.maxHold);
@@ -170,7 +197,7 @@ export class ScheduledRun {
     const lock = this.#results.begin(caller);
     return {
       ...(lock.tag !== undefined && { tag: lock.tag }),
-      attempt: (request) => this.#attempt(request, lock),
+      attempt: (request) => this.#attempt(request, lock).finally(this.#listeners.onAttempted),
       hasReleased: () => this.#hasReleased || !!lock.hasReleased?.(),
     };
   }
@@ -182,10 +209,11 @@ export class ScheduledRun {
     this.#hasReleased = false;
     this.#earlierHistory = this.#history;
 
-    // A job without a history is new, and has missed nothing.
-    if (this.#occasion.isStartup && this.#history === NO_RUNS) {
+    // Without a history, the attempt would acquire the lock, although these calls then have nothing to start.
+    const { isNew, isLate } = this.#occasion.schedule ?? {};
+    if ((isNew || isLate) && this.#history === NO_RUNS) {
       const stored = await this.#results.read(request.claim, request.send);
-      if (!stored || !this.#learnHistory(stored)) return { outcome: "served" };
+      if (!this.#learnHistory(stored)) return { outcome: "served" };
     }
 
     for (;;) {
@@ -202,17 +230,17 @@ export class ScheduledRun {
   }
 
   /** Returns whether the call still has a run to start. */
-  #learnHistory(served: Served): boolean {
+  #learnHistory(served: Served | undefined): boolean {
     const { name } = this.#job.keys;
     const isOwn = ({ fence }: Run) => this.#starts.has(fence);
-    this.#flight.learn(served);
+    if (served) this.#flight.learn(served);
+    this.repeatAt = NEVER;
 
     try {
-      this.#history = readHistory(name, served.result);
+      this.#history = readHistory(name, served?.result);
       this.#occasion = correctOccasion(this.#history, this.#occasion);
       const plan = planStart(this.#history, { name, occasion: this.#occasion, now: this.#now(), isOwn });
-      if (plan) this.#plan = plan;
-      return !!plan;
+      return !!plan && this.#adoptPlan(plan);
     } catch (error) {
       // Within an attempt, an error about the history would count as the backend's.
       this.#refusal = error;
@@ -220,18 +248,31 @@ export class ScheduledRun {
     }
   }
 
+  /** Returns false if it is too early for the plan. */
+  #adoptPlan(plan: Plan): boolean {
+    const { notBefore = -Infinity } = plan;
+    if (this.#now() < notBefore) {
+      this.repeatAt = notBefore;
+      return false;
+    }
+
+    this.#plan = plan;
+    return true;
+  }
+
   async #storeStart(request: AttemptRequest, grant: Granted): Promise<Attempt> {
     const { claim, send } = request;
-    const { scheduledAt, resumes } = this.#plan;
     const fence = grant.fence as number;
     this.#guard.commit();
 
     // A retry must send the same record, because the backend keeps the first one with each number.
-    const start = this.#starts.get(fence) ?? { scheduledAt, fence, startedAt: this.#now() };
+    const start = this.#starts.get(fence) ?? this.#createStart(fence);
     this.#starts.set(fence, start);
+    // The loop does not rely on the history for this pause, or it would spin on a backend that loses it.
+    if (this.#occasion.repeatable) this.repeatAt = start.run.startedAt + pauseAfter(this.#plan.repeats);
 
-    const text = this.#encodeHistoryWith(start, resumes);
-    const isAccepted = await this.#results.store(claim, toResult(fence - 1, text), send);
+    const text = this.#encodeHistoryWith(start);
+    const isAccepted = await this.#results.store(claim, this.#toResult(fence - 1, text, start), send);
     if (isAccepted && (await this.#confirmStart(request, fence - 1, text))) return grant;
 
     // The next grant has a larger fencing token.
@@ -244,6 +285,22 @@ export class ScheduledRun {
       definitive: true,
       hint: "The history may be newer than the lock's fencing token. Check the backend's clock",
     });
+  }
+
+  #createStart(fence: number): Start {
+    const { scheduledAt, repeats } = this.#plan;
+    return { run: { scheduledAt, fence, startedAt: this.#now() }, next: this.#findNextDueTime(), repeats };
+  }
+
+  /** This looks for the job's other expressions at the last moment, because they may be scheduled after this one. */
+  #findNextDueTime(): number | undefined {
+    const { period } = this.#occasion;
+    if (!period) return undefined;
+
+    // An expression that is new has not missed its past due times.
+    const { next = -Infinity } = this.#history;
+    const since = Math.max(this.#plan.scheduledAt, Math.min(this.#now(), next - 1));
+    return Math.min(period.end, ...findOtherExpressions(this.#job).map((other) => other.periodAt(since).end));
   }
 
   /** The backend also accepts a record if it has another with the same number, such as the previous holder's finish. */
@@ -262,9 +319,10 @@ export class ScheduledRun {
     if (hold.hasEnded) return;
 
     const fence = hold.first.fence as number;
-    const text = this.#encodeHistoryWith({ ...(this.#starts.get(fence) as Run), finishedAt: this.#now() });
+    const start = this.#starts.get(fence) as Start;
+    const text = this.#encodeHistoryWith({ run: { ...start.run, finishedAt: this.#now() }, next: start.next });
     const finish: ResultToStore = {
-      ...toResult(fence, text),
+      ...this.#toResult(fence, text, start),
       refused: (failure) => reportRefusal(this.#context, hold.first, failure),
     };
 
@@ -274,15 +332,15 @@ export class ScheduledRun {
     hold.first.needsTimelyRelease = this.#occasion.repeatable && storage !== "done";
   }
 
-  #encodeHistoryWith(run: Run, resumes = 0): string {
-    return encodeHistory({ owner: this.#job.settings.owner, resumes, runs: withRun(this.#history.runs, run) });
+  #encodeHistoryWith({ run, next, repeats }: Start): string {
+    return encodeHistory({ owner: this.#job.settings.owner, next, repeats, runs: withRun(this.#history.runs, run) });
+  }
+
+  #toResult(number: number, text: string, { next = 0 }: Start): ResultToStore {
+    return { value: resultValueOf(number, text), ttl: Math.max(next - this.#now(), 0) + HISTORY_TTL };
   }
 
   #now(): number {
     return Math.floor(this.#context.clock.now());
   }
-}
-
-function toResult(number: number, text: string): ResultToStore {
-  return { value: resultValueOf(number, text), ttl: HISTORY_TTL };
 }

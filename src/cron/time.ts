@@ -3,6 +3,7 @@ import { DAY } from "../core/duration.ts";
 
 export const SECOND = 1000;
 export const MINUTE = 60_000;
+export const NEVER: number = Infinity;
 
 /** A run that is older may have expired with its history. */
 export const MAX_AGE: number = 32 * DAY;

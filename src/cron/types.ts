@@ -11,7 +11,8 @@ export interface ScheduledLease extends Lease {
 export interface CronOption {
   /**
    * A cron expression with five fields, or six with seconds first, in [croner's syntax](https://croner.56k.guru/usage/pattern/).
-   * Sunday is 0, 7 or `SUN`. A fixed time of day is due once on the days when summer time begins and ends.
+   * Sunday is 0, 7 or `SUN`. Cloudflare and `Deno.cron` count it as 1, so there `runScheduled` and `isOverdue` only accept
+   * names. A fixed time of day is due once on the days when summer time begins and ends.
    */
   cron: string;
   /**
@@ -25,10 +26,14 @@ export interface CronOption {
 export interface AtOption {
   /**
    * The time for which this run was scheduled, which must be the same on every instance: a `Date` or a Temporal value in
-   * whole seconds, or the controller of a Cloudflare cron trigger, whose time is rounded down to the minute. It may be up
-   * to a minute ahead and up to 32 days old.
+   * whole seconds, the controller of a Cloudflare cron trigger, whose time is rounded down to the minute, or the metadata
+   * of a Vercel Schedule, whose time is rounded down to the second. It may be up to a minute ahead and up to 32 days old.
    */
-  at: Date | { readonly epochMilliseconds: number } | { readonly scheduledTime: number };
+  at:
+    | Date
+    | { readonly epochMilliseconds: number }
+    | { readonly scheduledTime: number }
+    | { readonly scheduledAt: Date };
   cron?: undefined;
   timeZone?: undefined;
 }
@@ -42,6 +47,9 @@ export interface JobOptions
   /**
    * Whether only a finished run counts. Other calls then wait for the job, and one of them, or a later call, starts it
    * again after a crash, a deploy or an error. Otherwise, a run counts once it has started.
+   *
+   * `schedule` keeps doing so within its `wait`. It leaves 10 seconds between the first two starts, and triples that each
+   * time. A new process may bring a fix, so up to the twelfth start, it waits for an hour at most.
    * @default false
    */
   repeatable?: boolean | undefined;
@@ -55,21 +63,21 @@ export interface JobOptions
 /** The options of `schedule`. */
 export interface ScheduleOptions extends CronOption, Omit<JobOptions, "wait" | "signal" | "waitUntil"> {
   /**
-   * How long after its due time a run may still start, if a holder or an outage delays it. At least 1 second.
-   * @default until the next run is due
+   * How long after its due time a run may still start, if a holder, an outage or a restart delays it. At least 1 second.
+   * @default until the next run is due. Unless the job is `repeatable`, a new process must also have started within "5m"
    */
   wait?: Duration | undefined;
   /** Stops the schedule. A run that has started continues. */
   signal?: AcquireOptions["signal"];
   /**
-   * Receives the job's errors, and the reason why a run could not start or lost its lock. The schedule continues.
+   * Receives the job's errors, and the reason why a run could not start, was missed or lost its lock. The schedule continues.
    * @default prints a line with `console.error`, even if the locks have `onEvent`
    */
   onError?: ((error: unknown) => unknown) | undefined;
 }
 
-/** The options of `isOverdue`. */
-export interface OverdueOptions extends CronOption {
+/** The options of `isOverdue`. It accepts those of `schedule`, of which only `cron` and `timeZone` apply. */
+export interface OverdueOptions extends ScheduleOptions {
   /**
    * How long after its due time a run must have finished, from 0 to 31 days.
    * @default "1h"

@@ -1,10 +1,10 @@
 import { onTestFinished } from "vitest";
 import { memory } from "../../adapters/memory.ts";
-import { type ScheduleOptions, schedule } from "../../src/cron.ts";
+import { lastRun, type ScheduleOptions, schedule } from "../../src/cron.ts";
 import { createLocks, type LockEvent, type Locks } from "../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../src/testing.ts";
 import { type Wire, wire } from "../support/virtual/wire.ts";
-import { type Job, MINUTE, MONDAY, startClockAt } from "./support.ts";
+import { HOUR, type Job, MINUTE, MONDAY, SECOND, startClockAt } from "./support.ts";
 
 export interface Instance {
   readonly locks: Locks;
@@ -22,6 +22,8 @@ export class Fleet {
   /** What `onError` has received, or the code of a lock error. */
   readonly errors: unknown[] = [];
   readonly events: LockEvent[] = [];
+  /** When each start was, in seconds after its scheduled time. */
+  readonly delays: number[] = [];
   readonly #store = memory({ clock: this.clock });
   readonly #options: ScheduleOptions;
   readonly #start: number;
@@ -44,6 +46,7 @@ export class Fleet {
 
     const stopped = schedule(locks, "x", { onError, ...this.#options, ...options }, (lease) => {
       this.starts.push((+lease.at - this.#start) / MINUTE);
+      this.delays.push((clock.now() - +lease.at) / SECOND);
       return job?.(lease);
     });
     return { locks, network, stopped };
@@ -57,6 +60,10 @@ export class Fleet {
     await this.clock.runUntilSettled(Promise.all([locks.close({ grace }), stopped]));
   }
 
+  async isFinished(): Promise<boolean> {
+    return !!(await lastRun(this.rival, "x"))?.finishedAt;
+  }
+
   /** A job that takes this long, and rejects as soon as its signal aborts. */
   workFor(ms: number): Job {
     return ({ signal }) =>
@@ -68,4 +75,13 @@ export class Fleet {
         });
       });
   }
+}
+
+/** The hourly job has run after 60 minutes, and its only instance has stopped. */
+export async function createFleetWithHistory(options: Partial<ScheduleOptions> = {}): Promise<Fleet> {
+  const fleet = new Fleet({ cron: "0 * * * *", ...options });
+  const first = fleet.add();
+  await fleet.advanceTo(HOUR + SECOND);
+  await fleet.stop(first);
+  return fleet;
 }

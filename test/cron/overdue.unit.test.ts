@@ -60,3 +60,15 @@ test.for<[unknown, RegExp]>([
 
   expect(error.message).toMatch(message);
 });
+
+test("the options of schedule are accepted, and change nothing", async () => {
+  const options = { ...WEEKDAYS, repeatable: true, wait: "6h", maxHold: "2h", onError() {} };
+  const fleet = new Fleet(options);
+  fleet.add(() => fleet.starts.length > 1 && fail());
+
+  await fleet.advanceTo(11 * HOUR);
+  expect(await isOverdue(fleet.rival, "x", options)).toBe(false);
+
+  await fleet.advanceTo(DAY + 11 * HOUR);
+  expect(await isOverdue(fleet.rival, "x", options)).toBe(true);
+});

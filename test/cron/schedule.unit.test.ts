@@ -1,30 +1,15 @@
 // When `schedule` starts a run, and what it reports.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { lastRun, schedule } from "../../src/cron.ts";
-import { failsWith } from "../support/outcome.ts";
+import { runScheduled, schedule } from "../../src/cron.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { BLACK_HOLE, LOST_REPLY } from "../support/virtual/wire.ts";
-import { Fleet } from "./fleet.ts";
-import { DAY, FAILURE, fail, HOUR, MINUTE, MONDAY, SECOND } from "./support.ts";
+import { createFleetWithHistory, Fleet } from "./fleet.ts";
+import { DAY, FAILURE, fail, HOUR, MINUTE, MONDAY } from "./support.ts";
 
 const EVERY_MINUTE = { cron: "* * * * *" };
 const HOURLY = { cron: "0 * * * *" };
 
 const hang = () => new Promise(() => {});
-
-/** The job has run after 60 minutes, and its only instance has stopped. */
-async function createFleetWithHistory(options: object = {}): Promise<Fleet> {
-  const fleet = new Fleet({ ...HOURLY, ...options });
-  const first = fleet.add();
-  await fleet.advanceTo(HOUR + SECOND);
-  await fleet.stop(first);
-  return fleet;
-}
-
-async function isFinished({ rival }: Fleet): Promise<boolean> {
-  return !!(await lastRun(rival, "x"))?.finishedAt;
-}
 
 test("one instance runs each due time, and an error does not end the schedule", async () => {
   const fleet = new Fleet(EVERY_MINUTE);
@@ -131,136 +116,16 @@ describe("wait", () => {
 
     expect([fleet.starts, fleet.errors]).toEqual([[120], ["TIMEOUT"]]);
   });
-});
 
-describe("ten instances that start together", () => {
-  test.for([false, true])("run nothing without a history, with repeatable: %s", async (repeatable) => {
-    const fleet = new Fleet({ ...HOURLY, repeatable });
-
-    fleet.addMany(10);
-    await fleet.advanceTo(59 * MINUTE);
-
-    expect([fleet.starts, fleet.errors, fleet.events]).toEqual([[], [], []]);
-  });
-
-  test.for([
-    { late: 5 * MINUTE, repeatable: false, expected: [60, 180] },
-    { late: 5 * MINUTE + 1, repeatable: false, expected: [60] },
-    { late: 50 * MINUTE, repeatable: true, expected: [60, 180] },
-    { late: 50 * MINUTE, repeatable: true, wait: "10m", expected: [60] },
-    { late: HOUR - 10 * SECOND, repeatable: true, expected: [60] },
-  ])(
-    "$late ms after a missed run, with repeatable: $repeatable and wait: $wait",
-    async ({ late, expected, ...options }) => {
-      const fleet = await createFleetWithHistory(options);
-      await fleet.advanceTo(3 * HOUR + late);
-
-      fleet.addMany(10);
-      await fleet.advanceTo(4 * HOUR - 1);
-
-      expect([fleet.starts, fleet.errors]).toEqual([expected, []]);
-    },
-  );
-
-  test("do not repeat a finished run, however late they are", async () => {
-    const fleet = await createFleetWithHistory({ repeatable: true });
-    await fleet.advanceTo(1.9 * HOUR);
-
-    fleet.addMany(10);
-    await fleet.clock.advance(MINUTE);
-
-    expect([fleet.starts, fleet.errors]).toEqual([[60], []]);
-  });
-
-  test.for([
-    { cron: "30 0 * * *", expected: [60] },
-    { cron: "20 * * * *", expected: [60, 80] },
-  ])("after an edit to $cron count a run within its period", async ({ cron, expected }) => {
-    const fleet = await createFleetWithHistory({ repeatable: true });
-    await fleet.advanceTo(1.5 * HOUR);
-
-    fleet.addMany(10, undefined, { cron });
-    await fleet.advanceTo(2 * HOUR);
-
-    expect([fleet.starts, fleet.errors]).toEqual([expected, []]);
-  });
-
-  test("do not make up for a due time that the history may have forgotten", async () => {
-    const fleet = await createFleetWithHistory({ repeatable: true });
-    await fleet.advanceTo(34 * DAY);
-
-    fleet.addMany(10, undefined, { cron: "0 0 5 1 *" });
-    await fleet.clock.advance(MINUTE);
-
-    expect([fleet.starts, fleet.errors]).toEqual([[60], []]);
-  });
-});
-
-describe("a repeatable run", () => {
-  test("finishes once through three rolling deploys", async () => {
-    const fleet = new Fleet({ cron: "0 3 * * *", repeatable: true });
-    let finishes = 0;
-    const work = fleet.workFor(10 * MINUTE);
-    const addInstance = () =>
-      fleet.add(async (lease) => {
-        await work(lease);
-        finishes++;
-      });
-    const instances = [addInstance(), addInstance()];
-    await fleet.advanceTo(3 * HOUR);
-
-    for (let replaced = 0; replaced < 6; replaced++) {
-      await fleet.clock.advance(replaced % 2 ? 10 * SECOND : 3 * MINUTE);
-      instances.push(addInstance());
-      await fleet.stop(instances.shift()!, "10s");
-    }
-    await fleet.advanceTo(DAY);
-
-    expect([finishes, new Set(fleet.starts)]).toEqual([1, new Set([180])]);
-    expect(new Set(fleet.errors)).toEqual(new Set(["LOST"]));
-  });
-
-  test("that crashes its process is started by five new ones, and the next run by as many again", async () => {
-    const fleet = await createFleetWithHistory({ repeatable: true });
-
-    for (const hour of [2, 3]) {
-      await fleet.advanceTo(hour * HOUR + MINUTE);
-      for (let restart = 0; restart < 7; restart++) {
-        const instance = fleet.add(fail);
-        await fleet.clock.advance(SECOND);
-        await fleet.stop(instance);
-      }
-    }
-
-    expect(fleet.starts).toEqual([60, ...Array(5).fill(120), ...Array(5).fill(180)]);
-    expect(`${fleet.errors.at(-1)}`).toMatch(/not resumed, because 5 new processes/);
-  });
-
-  test("counts a new process once, although it has to record its start again", async () => {
-    const fleet = await createFleetWithHistory({ repeatable: true });
-    await fleet.advanceTo(2 * HOUR + MINUTE);
-
-    for (let restart = 0; restart < 5; restart++) {
-      const instance = fleet.add(fail, {}, ({ command, at }) => {
-        return command === "flight-store" && at % (5 * MINUTE) < 2 * MINUTE ? LOST_REPLY : undefined;
-      });
-      await fleet.clock.advance(5 * MINUTE);
-      await fleet.stop(instance);
-    }
-
-    expect(fleet.errors).toEqual(Array(5).fill(FAILURE));
-  });
-
-  test("is taken over after a crash", async () => {
-    const fleet = new Fleet({ ...HOURLY, repeatable: true });
-    const { network } = fleet.add(fleet.workFor(10 * MINUTE));
-    await fleet.advanceTo(HOUR + MINUTE);
+  test("that passes while the process is paused is not reported if another has run the job", async () => {
+    const fleet = new Fleet({ ...HOURLY, wait: "1m" });
     fleet.add();
 
-    network.treat = () => BLACK_HOLE;
-    await fleet.advanceTo(HOUR + 5 * MINUTE);
+    fleet.clock.block(1.5 * HOUR);
+    await runScheduled(fleet.rival, "x", HOURLY, () => {});
+    await fleet.advanceTo(1.9 * HOUR);
 
-    expect([fleet.starts, await isFinished(fleet)]).toEqual([[60, 60], true]);
+    expect([fleet.starts, fleet.errors]).toEqual([[], []]);
   });
 });
 
@@ -383,7 +248,31 @@ describe("errors", () => {
 
     await fleet.advanceTo(2.5 * HOUR);
 
-    expect(log.mock.calls).toEqual(Array(2).fill(['holdfast: Scheduled job "x" failed: failed']));
+    expect(log.mock.calls).toEqual(
+      Array(2).fill([expect.stringMatching(/^holdfast: Scheduled job "x" failed: failed at /)]),
+    );
+  });
+
+  const REFUSED = Object.assign(new AggregateError([]), { code: "ECONNREFUSED" });
+  function countInvoices(): Error {
+    return new TypeError("no rows");
+  }
+
+  test.for([
+    { detail: "code", error: REFUSED, expected: "(code ECONNREFUSED)", day: 4 },
+    { detail: "cause's code", error: new Error("no", { cause: REFUSED }), expected: "(cause: ECONNREFUSED)", day: 5 },
+    { detail: "cause's message", error: new Error("no", { cause: FAILURE }), expected: "(cause: failed)", day: 6 },
+    { detail: "first stack frame", error: countInvoices(), expected: "no rows at countInvoices (", day: 7 },
+  ])("are logged with their $detail, but without their other members", async ({ error, expected, day }) => {
+    const log = spyOnLog();
+    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + day * DAY);
+    const request = { headers: { authorization: "s3cret" } };
+    fleet.add(() => Promise.reject(Object.assign(error, { request })));
+
+    await fleet.advanceTo(1.5 * HOUR);
+
+    expect(log.mock.calls).toEqual([[expect.stringContaining(expected)]]);
+    expect(`${log.mock.calls}`).not.toContain("s3cret");
   });
 
   test("that cannot be converted to a string do not end the schedule", async () => {
@@ -399,28 +288,23 @@ describe("errors", () => {
   test.for<[unknown, RegExp]>([
     [() => {}, /Options go before the job: schedule/],
     [{}, /"cron" must be a cron expression/],
-    [{ every: "1h" }, /schedule\(\) does not support "every"/],
     [{ ...HOURLY, at: new Date(0) }, /Unknown option "at"/],
     [{ ...HOURLY, onError: "log" }, /"onError" must be a function/],
     [{ ...HOURLY, ttl: 5 }, /"ttl" must be/],
-  ])("in the options %o reject immediately", async ([options, message]) => {
+  ])("in the options %o are thrown synchronously", ([options, message]) => {
     const { locks } = virtualLocks();
 
-    const error = await failsWith("OPTIONS", schedule(locks, "x", options as never, vi.fn()));
-
-    expect(error.message).toMatch(message);
+    expect(() => void schedule(locks, "x", options as never, vi.fn())).toThrow(message);
   });
 
   test.for([
     ["navigator", { userAgent: "Cloudflare-Workers" }],
     ["EdgeRuntime", "edge-runtime"],
-  ] as const)("in a runtime with the global %s name runScheduled", async ([name, value]) => {
+  ] as const)("in a runtime with the global %s name runScheduled", ([name, value]) => {
     const { locks } = virtualLocks();
     vi.stubGlobal(name, value);
     onTestFinished(() => void vi.unstubAllGlobals());
 
-    const error = await failsWith("OPTIONS", schedule(locks, "x", HOURLY, vi.fn()));
-
-    expect(error.message).toContain("runScheduled()");
+    expect(() => void schedule(locks, "x", HOURLY, vi.fn())).toThrow("runScheduled()");
   });
 });

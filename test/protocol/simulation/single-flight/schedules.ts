@@ -9,8 +9,9 @@ import type { FlightsOutcome } from "./simulate.ts";
 import { type Client, EPOCH, HORIZON, type Tamper, World } from "./world.ts";
 
 const JOB_FAILED = new Error("the job failed");
-const CRON = "*/5 * * * * *";
-const PERIOD = 5000;
+const CRON = "*/20 * * * * *";
+/** It has room for the pause before a repeat. */
+const PERIOD = 20_000;
 const PERIODS = 6;
 const MAX_SKEW = 500;
 
