@@ -2,6 +2,7 @@
 
 const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   commandTimeout: "--timeout",
+  cron: "--cron",
   limit: "--limit",
   maxHold: "--max-hold",
   maxTtl: "--max-ttl",
@@ -11,16 +12,19 @@ const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   replicas: "--replicas",
   shared: "--shared",
   table: "--table",
+  timeZone: "--time-zone",
   ttl: "--ttl",
   wait: "--wait",
   weight: "--weight",
 };
 
 /** A quoted word, unless it is the user's own lock name, owner or value. */
-const QUOTED_OPTION = /(?<!\b(?:lock|name|by|got|prefix) )(?:mode: )?"(\w+)"/g;
+const QUOTED_OPTION = /(?<!\b(?:lock|name|by|of|got|prefix) )(?:mode: )?"(\w+)"/g;
 
 /** `overrides` has the options that a subcommand takes as arguments. */
 export function withFlagNames(message: string, overrides: Record<string, string> = {}): string {
   const names = new Map(Object.entries({ ...FLAG_BY_OPTION, ...overrides }));
-  return message.replace(QUOTED_OPTION, (quoted, option) => names.get(option) ?? quoted);
+  return message
+    .replace(QUOTED_OPTION, (quoted, option) => names.get(option) ?? quoted)
+    .replace(/\b(use|with) request\(\)/, "$1 holdfast run without --cron");
 }

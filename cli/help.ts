@@ -3,7 +3,7 @@ import { EXIT_DESCRIPTIONS } from "./exits.ts";
 export const EXAMPLES = `
 Examples:
   holdfast run deploy -- ./deploy.sh --to production
-  holdfast run cron:hourly --wait 0 --min-hold 30m -- sh job.sh
+  holdfast run report --cron "0 3 * * *" -- sh job.sh
   TOKEN=$(holdfast lock invoice:42 30s) && holdfast unlock invoice:42 "$TOKEN"
   holdfast run migrations --database DATABASE_URL --wait 1h -- npm run migrate
   holdfast status --watch --env-file .env
@@ -52,6 +52,12 @@ COMMAND before the lock can expire. A watchdog does that if run itself is
 killed or hangs. --wait covers an outage, but not a server that is down when run
 starts. To follow a failover, keep --timeout below a third of --ttl, and lower
 if you increase --grace. With --replicas, keep --ttl at 18s or more.
+
+With --cron, your scheduler starts run on every machine. One runs COMMAND for
+the latest due time, and the others exit with 0, even if COMMAND fails. Only
+exit code 0 finishes the run. --wait defaults to 1m, and also covers a server
+that is down when run starts. A call that comes long after its run has started
+exits with 2, because the scheduler then does not match --cron.
 
 run forwards signals, except SIGINT on a terminal, where Ctrl-C reaches COMMAND
 directly. When COMMAND exits, run terminates the processes that it has left

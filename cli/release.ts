@@ -6,12 +6,17 @@ import { INTERRUPTED_TIMEOUT, listenForInterrupt } from "./signals.ts";
  * Releases a lease, even if it has expired by the local clock. Resolves to whether the lease was still held, or to
  * undefined if Redis did not respond. Waits up to `timeout` milliseconds, or only briefly after a termination signal.
  */
-export async function tryRelease(lease: Lease, timeout: number): Promise<boolean | undefined> {
+export async function tryRelease(
+  lease: Lease,
+  timeout: number,
+  beforeRelease?: () => Promise<unknown>,
+): Promise<boolean | undefined> {
   // Verify first, because a release cannot detect a deleted lock if the backend refuses its receipt.
   const verifyAndRelease = () =>
     lease
       .verify()
       .catch(() => {})
+      .then(beforeRelease)
       .then(() => lease.release());
 
   const { signal, stopListening } = listenForInterrupt();

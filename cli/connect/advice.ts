@@ -105,12 +105,14 @@ function failurePatternsOf(kind: Server["kind"]): FailurePatterns {
     : { login: REDIS_DENIED, database: REDIS_SELECT_FAILED, causes: REDIS_CAUSES };
 }
 
+export const UNREACHABLE = "is unreachable";
+
 /** Summarizes a connection failure. `reason` is the error message. */
 export function summarizeFailure(reason: string, { kind }: Server): string {
   const { login, database } = failurePatternsOf(kind);
   if (login.test(reason)) return "rejected the login";
   if (PLAN_LIMIT.test(reason)) return "refused the request";
-  return database?.test(reason) ? "denied access to the database" : "is unreachable";
+  return database?.test(reason) ? "denied access to the database" : UNREACHABLE;
 }
 
 /**

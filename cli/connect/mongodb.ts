@@ -39,10 +39,20 @@ export async function connectMongo(server: Server, timeout: number): Promise<Mon
     (reason) => `invalid --table ${JSON.stringify(table)}: ${reason}`,
   );
 
+  // After a failed first connection, the driver rejects every command until `connect` is called again.
+  let connecting: Promise<unknown> | undefined;
+  function connectOnce(): Promise<unknown> {
+    connecting ??= client.connect().catch((error) => {
+      connecting = undefined;
+      throw error;
+    });
+    return connecting;
+  }
+
   return {
     server,
-    transport,
-    ready: async () => void (await withTimeout(timeout + CONNECT_MARGIN, client.connect())),
+    transport: { ...transport, eval: (...request) => connectOnce().then(() => transport.eval(...request)) },
+    ready: async () => void (await withTimeout(timeout + CONNECT_MARGIN, connectOnce())),
     database: db.databaseName,
     command: async <Reply>(command: object, database?: string) =>
       withTimeout(timeout, client.db(database).command(command) as Promise<Reply>),

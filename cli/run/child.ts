@@ -55,6 +55,8 @@ export interface SupervisorOptions {
   /** Sets the function to call after each renewal. */
   onRenewed(renewed: () => void): void;
   onLost(reason: string): void;
+  /** The command has exited with 0 while the lock was held, which is released once this resolves. */
+  onSuccess: (() => Promise<unknown>) | undefined;
   /** The command has exited, and its remaining processes are about to be terminated. */
   onLeftBehind(status: ExitStatus): void;
   /** The lock could not be released. */
@@ -282,7 +284,8 @@ class Supervisor {
 
   /** The lease was held according to the local clock, but the backend may disagree. */
   async #releaseHeld(status: ExitStatus): Promise<CommandResult> {
-    const wasHeld = await tryRelease(this.#lease, this.#options.timeout);
+    const { timeout, onSuccess } = this.#options;
+    const wasHeld = await tryRelease(this.#lease, timeout, status.code === 0 ? onSuccess : undefined);
     if (wasHeld === undefined) this.#options.onUnreleased();
     if (wasHeld === false) {
       return { ...status, lossReason: this.#loss?.reason ?? "deleted", isLossDetectedAfterExit: true };

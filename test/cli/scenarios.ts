@@ -1,5 +1,6 @@
-// What the CLI does the same way on MongoDB and MySQL.
+// What the CLI does the same way on several backends.
 import type { Locks } from "holdfast";
+import { lastRun } from "holdfast/cron";
 import { expect } from "vitest";
 import { expectFailure } from "./project.ts";
 import { type Finished, fresh, type Running, startProxyTo } from "./support.ts";
@@ -40,4 +41,28 @@ export async function expectOutageHandled(start: Start, url: string): Promise<vo
   way.blackhole(true);
   expectFailure(await run.finished, 114, "not renewed in time");
   expectFailure(await start(proxied, ["status", "--timeout", "200"]).finished, 3, /is unreachable: .*\(--database\)/);
+}
+
+/** A daily expression that was due in this minute, so that no test meets its next due time. */
+export function dueToday(timeZone = "UTC", { hoursAgo = 0 } = {}): string {
+  const { minute, hour } = Temporal.Now.zonedDateTimeISO(timeZone).subtract({ hours: hoursAgo });
+  return `${minute} ${hour} * * *`;
+}
+
+/** Three machines start `run --cron` while the server is unreachable. */
+export async function expectScheduledRunOnce(start: Start, url: string, application: Locks): Promise<void> {
+  const name = fresh();
+  const way = await startProxyTo(url);
+  const proxied = Object.assign(new URL(url), { port: way.port }).href;
+  const args = ["run", name, "--cron", dueToday(), "--timeout", "2s", "--", "echo", "ran"];
+  await way.refuse();
+  const machines = [1, 2, 3].map(() => start(proxied, args));
+  for (const machine of machines) await machine.says("is unreachable");
+
+  await way.listen();
+
+  const endings = await Promise.all(machines.map(({ finished }) => finished));
+  expect(endings).toMatchObject([{ code: 0 }, { code: 0 }, { code: 0 }]);
+  expect(endings.map(({ stdout }) => stdout).join("")).toBe("ran\n");
+  expect(await lastRun(application, name)).toMatchObject({ finishedAt: expect.any(Date) });
 }

@@ -17,6 +17,7 @@ import { hangCommits } from "../../support/servers/postgres-stall.ts";
 import { until } from "../../support/until.ts";
 import { selfSigned } from "../certificate.ts";
 import { expectFailure, SECRET, startInProject } from "../project.ts";
+import { expectScheduledRunOnce } from "../scenarios.ts";
 import {
   COMMAND,
   closedLater,
@@ -344,3 +345,11 @@ test("DATABASE_URL alone does not select PostgreSQL, but the error mentions --da
   expect(readDatabaseServer({ redis: [] }, env)).toBeUndefined();
   expect(() => readRedisServers([], env)).toThrow("--database DATABASE_URL");
 });
+
+test.for(["pg", "postgres"])(
+  "run --cron runs a job on one of three machines with %s, once the server is reachable",
+  async (driver) => {
+    await using locks = createLocks(database(pool));
+    await expectScheduledRunOnce((url, args) => inProject(driver, args, url), address(), locks);
+  },
+);

@@ -8,7 +8,7 @@ import { checkPersistence, type Hello, judgeServer } from "../../../cli/doctor/m
 import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { type MongoServer, startMongo } from "../../support/servers/mongodb.ts";
 import { expectFailure, SECRET, startInProject } from "../project.ts";
-import { expectMutualExclusion } from "../scenarios.ts";
+import { expectMutualExclusion, expectScheduledRunOnce } from "../scenarios.ts";
 import { runInSharedProcess, startsProcesses } from "../support.ts";
 import { diagnose, onMongo } from "./mongodb.ts";
 
@@ -30,6 +30,15 @@ afterAll(async () => {
 test("run and an application exclude each other, in a project that has only Mongoose", async () => {
   await using locks = createLocks(mongodb(client.db()));
   await expectMutualExclusion((url, args) => onMongo(url, args, {}, "mongoose"), server.url, locks);
+});
+
+test("run --cron runs a job on one of three machines, once the server is reachable", async () => {
+  await using locks = createLocks(mongodb(client.db()));
+  await expectScheduledRunOnce(
+    onMongo,
+    `${server.url}${server.url.includes("?") ? "&" : "?"}directConnection=true`,
+    locks,
+  );
 });
 
 test("doctor tries every feature of a healthy server, and deletes only its own documents", async () => {

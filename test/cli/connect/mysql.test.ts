@@ -8,7 +8,7 @@ import { redactUrls } from "../../../cli/output.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
 import { type MysqlServer, startMysql } from "../../support/servers/mysql.ts";
 import { SECRET } from "../project.ts";
-import { expectMutualExclusion } from "../scenarios.ts";
+import { expectMutualExclusion, expectScheduledRunOnce } from "../scenarios.ts";
 import { startsProcesses } from "../support.ts";
 import { diagnose, onMysql } from "./mysql.ts";
 
@@ -31,6 +31,11 @@ test("run and an application exclude each other", async () => {
   await using locks = createLocks(database(pool));
   // With this option, the driver would print the login.
   await expectMutualExclusion(onMysql, `${server.url}?debug=true`, locks);
+});
+
+test("run --cron runs a job on one of three machines, once the server is reachable", async () => {
+  await using locks = createLocks(database(pool));
+  await expectScheduledRunOnce(onMysql, server.url, locks);
 });
 
 test("doctor tries every feature of a healthy server, and deletes only its own rows", async () => {

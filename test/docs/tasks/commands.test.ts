@@ -141,18 +141,8 @@ test("neither scheduler retries, because the retry would skip the job and succee
   expect(SERVICE).not.toContain("Restart=");
 });
 
-test("neither scheduler catches up on a run after --min-hold has ended", () => {
-  const minHoldSeconds = Number(/--min-hold (\d+)h/.exec(SCRIPT)?.[1]) * 3600;
-  const jobDelaySeconds = Number(valueAfter(CRON_JOB, "startingDeadlineSeconds: "));
-  const podDelaySeconds = Number(valueAfter(CRON_JOB, "activeDeadlineSeconds: "));
-
-  expect(jobDelaySeconds + podDelaySeconds).toBeLessThan(minHoldSeconds);
-  expect(findSample("report.timer")).not.toContain("Persistent=");
-});
-
-test("a pod that waits for the network runs the job once Redis is reachable", async () => {
-  const script = `${findSample(PAGE, "holdfast status")}\n${SCRIPT}`;
-  const { server, start } = await install(KUBERNETES, { "daily.sh": script });
+test("a pod that starts without a network runs the job once Redis is reachable", async () => {
+  const { server, start } = await install(KUBERNETES, {});
   const network = await startTcpProxy(server.port);
   onTestFinished(() => network.close());
 
