@@ -157,11 +157,12 @@ test("a lost lock is reported although its object restarts for the first release
   expect(await release()).toEqual({ wasHeld: false, outcome: "gone" });
 });
 
-test("a lost lock is reported if the release has stored its receipts with `since`", async () => {
-  const object = virtualObject(released);
+test("a lost lock is reported if its receipts have `since`, as 0.3.0 stored them", async () => {
+  const object = virtualObject();
   await object.clock.runUntilSettled(takeTurns(object, 1));
   const release = await acquireDoubled(object, {});
-  expect(object.entries.get("lock:x")).toContainEqual({ list: expect.any(String), since: expect.any(Number) });
+  const [, , receipts] = object.entries.get("lock:x") as [string, number, object];
+  Object.assign(receipts, { since: object.clock.now() });
   await object.deploy(today);
 
   loseLock(object);

@@ -6,7 +6,8 @@ import { startRedis } from "../../support/servers/redis.ts";
 import { expectRecordedAdditions } from "../../support/stores/additions.ts";
 import { expectRecorded, expectRecordedReceipt } from "../../support/stores/format.ts";
 import type { RecordedRelease } from "../../support/stores/record.ts";
-import recorded from "./released/redis-1.json" with { type: "json" };
+import first from "./released/redis-1.json" with { type: "json" };
+import second from "./released/redis-2.json" with { type: "json" };
 import { withStoppedClock } from "./stopped-clock.ts";
 
 const TTL = 600_000;
@@ -16,8 +17,9 @@ const server = await startRedis();
 const redis = new Redis(server.url);
 afterAll(() => redis.quit().finally(server.stop));
 
-test("the recorded keys keep their meaning in Redis", async () => {
+test.for([first, second])("the recorded keys keep their meaning in Redis: recording %$", async (recorded) => {
   const { time, strings, sortedSets, leases, release, additions } = recorded;
+  await redis.flushall();
   for (const [key, value] of Object.entries(strings)) await redis.set(key, value, "PX", TTL);
   for (const [key, scores] of Object.entries(sortedSets)) {
     for (const [member, score] of Object.entries(scores)) await redis.zadd(key, score, member);

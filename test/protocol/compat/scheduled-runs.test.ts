@@ -2,7 +2,7 @@
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { platformClock } from "../../../src/api/clock.ts";
-import { runScheduled, type ScheduledOptions, schedule } from "../../../src/cron.ts";
+import { runScheduled, schedule } from "../../../src/cron.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { released, today, type Version } from "./versions.ts";
 
@@ -12,7 +12,7 @@ const START = Date.UTC(2027, 0, 4);
 const HOURLY = { cron: "0 * * * *" };
 
 const RELEASED_OPTIONS = {
-  every: () => ({ every: "1h" }) as unknown as ScheduledOptions,
+  cron: () => HOURLY,
   at: (hour: number) => ({ at: new Date(START + hour * HOUR) }),
 };
 
@@ -45,7 +45,7 @@ describe.for([
     return { setClock, ours: open(today), theirs: open(released) };
   }
 
-  test.for(["every", "at"] as const)("runScheduled shares a job with `%s`", async (option) => {
+  test.for(["cron", "at"] as const)("runScheduled shares a job with `%s`", async (option) => {
     const { setClock, ours, theirs } = setUp();
     const runOurs = () => runScheduled(ours, "report", HOURLY, () => {});
     const runTheirs = (hour: number) =>
@@ -60,7 +60,7 @@ describe.for([
     }
   });
 
-  test.for(["every", "at"] as const)("schedule shares a job with `%s`, also after a restart", async (option) => {
+  test.for(["cron", "at"] as const)("schedule shares a job with `%s`, also after a restart", async (option) => {
     const { setClock, ours, theirs } = setUp();
     const runTheirs = (hour: number, job: () => unknown) =>
       released.runScheduled(theirs, "report", { ...RELEASED_OPTIONS[option](hour), repeatable: true }, job);

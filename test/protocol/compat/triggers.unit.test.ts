@@ -27,18 +27,13 @@ describe.each(PAIRS)("a failure that $holder stores", ({ ours, theirs }) => {
   });
 });
 
-test.for([
-  { options: { onFailure: "fail" } as const, outcomes: ["FAILED", "FAILED", "FAILED", "broken"] },
-  { options: undefined, outcomes: ["broken", "broken"] },
-])("triggers of both versions wait for failing work, the release's with $options", async ({ options, outcomes }) => {
+test("triggers of both versions share one further run, although it fails", async () => {
   const { clock, trigger, fail } = setUp();
   void trigger(today, fail);
   await clock.advance(500);
 
-  const theirs = [trigger(released, fail, options), trigger(released, fail, options)];
-  const ours = [trigger(today, fail), trigger(today, fail)];
-  const all = await clock.runUntilSettled(Promise.all([...theirs, ...ours]));
+  const waiting = [released, released, today, today].map((version) => trigger(version, fail));
+  const outcomes = await clock.runUntilSettled(Promise.all(waiting));
 
-  // By default, each of the release's triggers still gets its own run.
-  expect(options ? all.sort() : all.slice(0, 2)).toEqual(outcomes);
+  expect(outcomes.sort()).toEqual(["FAILED", "FAILED", "FAILED", "broken"]);
 });

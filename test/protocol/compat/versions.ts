@@ -4,16 +4,16 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { upstash } from "../../../adapters/upstash.ts";
-import { lastRun, runScheduled } from "../../../src/cron.ts";
+import { isOverdue, lastRun, runScheduled, schedule } from "../../../src/cron.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import * as c636f073 from "./released/c636f073.js";
+import * as frozenBuild from "./released/0c3ae793.js";
 
 /** The exports that the tests need from each version. */
-export type Version = typeof c636f073;
+export type Version = typeof frozenBuild;
 
-export const released: Version = c636f073;
+export const released: Version = frozenBuild;
 export const today: Version = {
   createLocks,
   database,
@@ -21,11 +21,13 @@ export const today: Version = {
   durableObject,
   LocksObject,
   ioredis,
+  isOverdue,
   lastRun,
   memory,
   mongodb,
   quorum,
   runScheduled,
+  schedule,
   singleFlight,
   upstash,
 };

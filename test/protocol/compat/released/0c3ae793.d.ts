@@ -5,7 +5,7 @@ export { ioredis } from "../../../../adapters/ioredis.ts";
 export { memory } from "../../../../adapters/memory.ts";
 export { mongodb } from "../../../../adapters/mongodb.ts";
 export { upstash } from "../../../../adapters/upstash.ts";
-export { lastRun, runScheduled } from "../../../../src/cron.ts";
+export { isOverdue, lastRun, runScheduled, schedule } from "../../../../src/cron.ts";
 export { createLocks } from "../../../../src/index.ts";
 export { quorum } from "../../../../src/quorum.ts";
 export { deleteResult, singleFlight } from "../../../../src/single-flight.ts";

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { lastRun, schedule } from "../../../src/cron.ts";
+import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing.ts";
+import recorded from "./released/history-2.json" with { type: "json" };
+
+const KEY = "result.qdb:lock:report";
+const INTERRUPTED = new Date(1793491200000);
+
+test("a new process resumes a recorded run, and continues its count of resumes", async () => {
+  const clock = virtualClock();
+  await clock.advance(INTERRUPTED.getTime() + 60_000 - clock.now());
+  const store = memory({ clock });
+  await store.set(KEY, recorded.value, { nx: true, px: 60_000 });
+  const locks = createLocks(store, { clock });
+  expect(await lastRun(locks, "report")).toEqual({ at: INTERRUPTED, startedAt: expect.any(Date), owner: "web-1" });
+
+  const stop = new AbortController();
+  const options = { cron: "0 * * * *", repeatable: true, signal: stop.signal, onError() {} };
+  await clock.runUntilSettled(schedule(locks, "report", options, () => stop.abort()));
+
+  expect(store.entries().find(({ key }) => key === KEY)?.value).toContain('"resumes":2');
+});
