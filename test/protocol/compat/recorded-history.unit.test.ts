@@ -6,7 +6,7 @@ import { virtualClock } from "../../../src/testing.ts";
 import recorded from "./released/history-2.json" with { type: "json" };
 
 const KEY = "result.qdb:lock:report";
-const INTERRUPTED = new Date(1793491200000);
+const INTERRUPTED = new Date(1793494800000);
 
 test("a new process resumes a recorded run, and continues its count of resumes", async () => {
   const clock = virtualClock();
@@ -18,7 +18,11 @@ test("a new process resumes a recorded run, and continues its count of resumes",
 
   const stop = new AbortController();
   const options = { cron: "0 * * * *", repeatable: true, signal: stop.signal, onError() {} };
-  await clock.runUntilSettled(schedule(locks, "report", options, () => stop.abort()));
+  function crash(): never {
+    stop.abort();
+    throw new Error("no report");
+  }
+  await clock.runUntilSettled(schedule(locks, "report", options, crash));
 
   expect(store.entries().find(({ key }) => key === KEY)?.value).toContain('"resumes":2');
 });
