@@ -8,7 +8,7 @@ import recorded from "./released/history-2.json" with { type: "json" };
 const KEY = "result.qdb:lock:report";
 const INTERRUPTED = new Date(1793494800000);
 
-test("a new process resumes a recorded run, and continues its count of resumes", async () => {
+test("a new process finishes a recorded run that has already been resumed", async () => {
   const clock = virtualClock();
   await clock.advance(INTERRUPTED.getTime() + 60_000 - clock.now());
   const store = memory({ clock });
@@ -17,12 +17,8 @@ test("a new process resumes a recorded run, and continues its count of resumes",
   expect(await lastRun(locks, "report")).toEqual({ at: INTERRUPTED, startedAt: expect.any(Date), owner: "web-1" });
 
   const stop = new AbortController();
-  const options = { cron: "0 * * * *", repeatable: true, signal: stop.signal, onError() {} };
-  function crash(): never {
-    stop.abort();
-    throw new Error("no report");
-  }
-  await clock.runUntilSettled(schedule(locks, "report", options, crash));
+  const options = { cron: "0 * * * *", repeatable: true, signal: stop.signal };
+  await clock.runUntilSettled(schedule(locks, "report", options, () => stop.abort()));
 
-  expect(store.entries().find(({ key }) => key === KEY)?.value).toContain('"resumes":2');
+  expect(await lastRun(locks, "report")).toMatchObject({ at: INTERRUPTED, finishedAt: expect.any(Date) });
 });

@@ -80,6 +80,7 @@ describe.for([
 
     setClock(0, 0);
     await expect(runTheirs(0, fail)).rejects.toThrow("no report");
+    setClock(0, MINUTE);
     expect(await runOurs(fail)).toBe(0);
     expect(await runTheirs(0, vi.fn())).toBe(true);
 

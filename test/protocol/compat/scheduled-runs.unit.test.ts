@@ -1,7 +1,7 @@
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { lastRun, runScheduled, type ScheduledOptions } from "../../../src/cron.ts";
-import { createLocks } from "../../../src/index.ts";
+import { lastRun, runScheduled, type ScheduledOptions, type ScheduleOptions } from "../../../src/cron.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
 import { virtualObject } from "../../support/virtual/object.ts";
 import recorded from "./released/history-1.json" with { type: "json" };
@@ -82,5 +82,45 @@ describe.each(PAIRS)("a run of $holder", ({ ours, theirs }) => {
     await expect(runOurs(options, fail)).rejects.toThrow("no report");
 
     expect([await runTheirs(options), await runOurs(options)]).toEqual([true, false]);
+  });
+});
+
+describe.each(PAIRS)("a schedule of $holder", ({ ours, theirs }) => {
+  function setUp(options: ScheduleOptions, fails: (starts: number) => boolean) {
+    const { clock, connect } = virtualObject();
+    const midnight = clock.now();
+    const hours: number[] = [];
+
+    function startInstance(version: Version): Locks {
+      const locks = version.createLocks(connect({}, version).transport, { clock });
+      onTestFinished(() => clock.runUntilSettled(locks.close()));
+      void version.schedule(locks, "report", { ...options, onError() {} }, ({ at }) => {
+        if (fails(hours.push((at.getTime() - midnight) / HOUR))) throw new Error("no report");
+      });
+      return locks;
+    }
+    return { clock, hours, startInstance };
+  }
+
+  test("shares a job with the other version, and only a failed run is repeated", async () => {
+    const { clock, hours, startInstance } = setUp({ cron: "0 * * * *", repeatable: true }, (starts) => starts === 2);
+    for (const version of [ours, theirs]) startInstance(version);
+
+    await clock.advance(3.5 * HOUR);
+
+    expect(hours).toEqual([1, 2, 2, 3]);
+  });
+
+  test("leaves a history from which the other version makes up for a run", async () => {
+    const { clock, hours, startInstance } = setUp({ cron: "0 * * * *", repeatable: true }, () => false);
+    const old = startInstance(ours);
+    await clock.advance(1.5 * HOUR);
+    await clock.runUntilSettled(old.close());
+    await clock.advance(HOUR);
+
+    startInstance(theirs);
+    await clock.advance(0.2 * HOUR);
+
+    expect(hours).toEqual([1, 2]);
   });
 });
