@@ -56,7 +56,7 @@ export interface SupervisorOptions {
   onRenewed(renewed: () => void): void;
   onLost(reason: string): void;
   /** The command has exited with 0 while the lock was held, which is released once this resolves. */
-  onSuccess: (() => Promise<unknown>) | undefined;
+  onSuccess?: (() => Promise<unknown>) | undefined;
   /** The command has exited, and its remaining processes are about to be terminated. */
   onLeftBehind(status: ExitStatus): void;
   /** The lock could not be released. */
