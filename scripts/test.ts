@@ -191,6 +191,7 @@ const LONG: Step[] = [
   simulation("Workers", "--from", "5000000", "--seeds", "3000"),
   simulation("local holders", "--contended", "--from", "6000000", "--seeds", "6000"),
   simulation("weights", "--sharing", "--from", "7000000", "--seeds", "6000"),
+  simulation("loops", "--from", "8000000", "--seeds", "6000"),
   { name: "soak, in which nothing grows", area: "redis", run: ["./test/protocol/soak/main.ts", "120"] },
 ];
 const mutants: Step = { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report", shown: true };

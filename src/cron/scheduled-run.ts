@@ -102,7 +102,7 @@ export class ScheduledRun {
 
     const settings = { ...job.settings, wait: occasion.wait, signal: undefined };
     const beginWait = (caller: Caller) => this.#beginWait(caller);
-    this.#acquisition = new Acquisition(context, keys, settings, { beginWait, rejectsFair: true });
+    this.#acquisition = new Acquisition(context, keys, settings, { beginWait });
     this.#guard = new StopGuard(job, this.#acquisition);
   }
 

@@ -81,9 +81,10 @@ export class ListWait implements StoreWait {
     return this.#options.names.map((keys) => (keys === first.keys ? first : { ...first, keys, token: mintToken() }));
   }
 
-  /** As for a single name, a `fair` caller's release hands the lock over even without pub/sub. */
+  /** As for a single name, the release of a `fair` caller or a loop hands the lock over even without pub/sub. */
   get tag(): Tag | undefined {
-    return this.#options.settings.fair ? ":" : undefined;
+    const { settings, names } = this.#options;
+    return settings.fair || names.some(this.#caller.continuesLoop) ? ":" : undefined;
   }
 
   /** Even after a busy response, a late copy would take all of the names. The first name's cleanup stops it. */

@@ -82,7 +82,8 @@ async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult
     const wokeAt = context.clock.monotonic();
     if (Math.max(pause, wokeAt - from) >= longestPause) return;
     if (!mayOmitPolls(acquisition, result)) return;
-    if (context.localHolders.claimPoll(acquisition.claim.keys.lock, wokeAt)) return;
+    const yieldsToLoop = acquisition.yieldsToLoop();
+    if (context.localHolders.claimPoll(acquisition.claim.keys.lock, wokeAt, { yieldsToLoop })) return;
 
     schedule.omitAttempt();
     from = wokeAt;

@@ -19,7 +19,6 @@ interface Subject {
   settings: Settings;
   /** Whom an earlier step of the call has found holding the lock. */
   holder: Holder | undefined;
-  supportsFair: boolean;
 }
 
 /** What the application learns about one wait: all of its events, and the error with which it ends. */

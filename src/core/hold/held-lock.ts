@@ -26,10 +26,12 @@ export interface Grant extends Pick<Granted, "fence" | "wasQueued" | "address"> 
   isRestored?: boolean;
   /** The pace at which the lock was acquired. */
   pace?: Pace | undefined;
+  /** When the call that acquired it started, on the monotonic clock. */
+  calledAt?: number | undefined;
 }
 
 /** What a call has when its attempt succeeds. */
-export type Acquired = Pick<Grant, "claim" | "pace"> & { settings: Settings };
+export type Acquired = Pick<Grant, "claim" | "pace" | "calledAt"> & { settings: Settings };
 
 /**
  * A restored lock is unconfirmed until the backend confirms that its token holds it. The last three states are final, so
@@ -52,6 +54,7 @@ export class HeldLock implements OwnLock {
   settings: Settings;
   fence: number | undefined;
   readonly wasQueued: boolean;
+  readonly calledAt: number | undefined;
   readonly isRestored: boolean;
   /** The longest TTL that the application has requested, in milliseconds. */
   ttl: number;
@@ -85,13 +88,14 @@ export class HeldLock implements OwnLock {
   #isLossWithheld = false;
 
   constructor(context: Context, settings: Settings, grant: Grant) {
-    const { claim, fence, wasQueued = false, address, pace, isRestored = false } = grant;
+    const { claim, fence, wasQueued = false, address, pace, calledAt, isRestored = false } = grant;
     this.#context = context;
     this.claim = claim;
     this.settings = settings;
     this.#address = address;
     this.fence = fence;
     this.wasQueued = wasQueued;
+    this.calledAt = calledAt;
     this.isRestored = isRestored;
     this.ttl = settings.ttl;
 
@@ -102,9 +106,9 @@ export class HeldLock implements OwnLock {
     this.#renewal = new Renewal(this, context.background);
   }
 
-  static granted(context: Context, { claim, settings, pace }: Acquired, grant: Granted): HeldLock {
+  static granted(context: Context, { claim, settings, pace, calledAt }: Acquired, grant: Granted): HeldLock {
     const { fence, wasQueued, address } = grant;
-    const lock = new HeldLock(context, settings, { claim, fence, wasQueued, address, pace });
+    const lock = new HeldLock(context, settings, { claim, fence, wasQueued, address, pace, calledAt });
     lock.#prolong(grant);
     return lock;
   }

@@ -20,6 +20,12 @@ const RAREST = 5000;
 /** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
 const QUEUE_AFTER = 1000;
 
+/** For how long after a release a streak may keep its own client's callers out of the queue, in milliseconds. */
+const LONGEST_GAP = 1000;
+
+/** How long a caller with this `wait` may stay out of the queue behind its own client's loop, in milliseconds. */
+export const patienceOf = (wait: number): number => Math.min((wait - 10_000) / 2, 300_000);
+
 /** A request that does not join the queue, and its repeats. */
 interface Poll {
   /** When its first copy was sent, on its client's monotonic clock. */
@@ -36,6 +42,8 @@ interface Caller {
   fair: boolean;
   ttl: number;
   renew: boolean;
+  /** In milliseconds. None by default. */
+  patience?: number;
 }
 
 /** A call's wait for one of its locks. Times are in simulation time, and `Infinity` means never. */
@@ -219,8 +227,20 @@ export class Waits {
     if (wait.poll && wait.pacing.mayGiveUpAfter(now - wait.poll.sentAt)) return;
 
     const waited = now - wait.began;
-    if (starves && !this.#witness.requests.thieves.has(wait.label))
-      wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
+    if (!starves || this.#witness.requests.thieves.has(wait.label)) return;
+    if (kind === "acquire" && this.#mayYieldToLoop(wait, waited)) this.#witness.count("loop: a patient caller polled");
+    else wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
+  }
+
+  /** Whether it is still patient, and its own polling client holds the lock without `fair`, or has just done so. */
+  #mayYieldToLoop({ client, lock, patience = 0 }: Wait, waited: number): boolean {
+    if (waited >= patience || client.plan.listens) return false;
+
+    const gapBeganAt = client.clock.running() - LONGEST_GAP - this.#slack(client);
+    return [...this.#witness.holdings].some(
+      ({ client: holder, token, endedAt = Infinity }) =>
+        holder === client && token.lock === lock && !this.fairLabels.has(token.label) && endedAt > gapBeganAt,
+    );
   }
 
   executed({ message, server, reply, companyAfter }: Execution): void {
