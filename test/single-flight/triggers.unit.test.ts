@@ -5,6 +5,8 @@ import { createLocks, type Lease, type Locks } from "../../src/index.ts";
 import { quorum } from "../../src/quorum.ts";
 import { deleteResult, SingleFlightError, type SingleFlightOptions, singleFlight } from "../../src/single-flight.ts";
 import { virtualClock } from "../../src/testing/virtual-clock.ts";
+import { failsWith } from "../support/outcome.ts";
+import { virtualLocks } from "../support/virtual/locks.ts";
 import { settle, sleep } from "./support.ts";
 
 type Options = Partial<SingleFlightOptions<unknown, unknown>>;
@@ -159,6 +161,24 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
     expect((await Promise.all(calls)).filter((outcome) => outcome !== "synced")).toEqual([BROKEN]);
   });
 
+  test('share the failure of a run whose caller has aborted if they set onFailure: "fail"', async () => {
+    const { clock, instances, trigger, work } = setUp(backend, () => true);
+    const [other, locks] = instances;
+    const holder = await clock.runUntilSettled(other.acquire("x"));
+    const calls = Array.from({ length: 3 }, () => {
+      const caller = new AbortController();
+      return trigger(locks, { onFailure: "fail", signal: caller.signal }, (lease) => {
+        caller.abort();
+        return work(lease);
+      });
+    });
+    await clock.advance(500);
+
+    await settle<unknown>(clock, [holder.release(), ...calls]);
+
+    expect(work).toHaveBeenCalledTimes(1);
+  });
+
   test("do not use up the grace of close if their run hangs and has lost its lock", async () => {
     const { clock, instances, trigger } = setUp(backend);
     const [other, closing] = instances;
@@ -220,4 +240,19 @@ test("close waits neither for a call without fresh, nor for a trigger that has e
   await clock.runUntilSettled(closing.close({ grace: "1m" }));
 
   expect([clock.monotonic(), await call]).toMatchObject([began, { code: "CLOSED" }]);
+});
+
+test("a trigger that stores no failure keeps its long pauses", async () => {
+  const { clock, network, locks, rival } = virtualLocks();
+  await rival.acquire("x", { ttl: "1h" });
+  const options = { fresh: true, keep: "1h", wait: "5m", retry: () => 100_000 };
+
+  await clock.runUntilSettled(
+    failsWith(
+      "TIMEOUT",
+      singleFlight(locks, "x", options, () => {}),
+    ),
+  );
+
+  expect(network.sent("flight-acquire")).toBe(4);
 });
