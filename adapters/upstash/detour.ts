@@ -6,6 +6,9 @@
 /** After this many milliseconds without a response, a connection is suspect. It is below the default `commandTimeout`. */
 const SILENCE = 3000;
 
+/** The statuses of a firewall that only admits the application's proxy, which a detour may have gone around. */
+const REFUSALS = [401, 403];
+
 /** A way to send requests that avoids the connections which were open when it began. */
 interface Detour {
   /** Returns the options to add to a `fetch`, or `undefined` if it should take the usual route for now. */
@@ -13,7 +16,7 @@ interface Detour {
   /** Whether it costs too much to keep once the server has responded. */
   readonly endsOnResponse?: true;
   close?(): void;
-  /** Whether a request with its options has had a response. */
+  /** Whether a request with its options has had a response other than a refusal. */
   hasWorked?: true;
 }
 
@@ -39,7 +42,7 @@ export function findDetourOptions(url: string): object | undefined {
 }
 
 /** Sends a request, which must pass `options` to the global `fetch`, and abort with `signal` once it has timed out. */
-export async function sendWithDetour<T>(
+export async function sendWithDetour<T extends { status: number }>(
   url: string,
   signal: AbortSignal,
   request: (options: object | undefined) => Promise<T>,
@@ -49,8 +52,7 @@ export async function sendWithDetour<T>(
   try {
     const options = detour?.getOptions();
     const response = await request(options);
-    if (detour && options) detour.hasWorked = true;
-    if (detour?.endsOnResponse) replaceDetour(url, detour, undefined);
+    if (detour && options) onResponse(url, detour, response.status);
     return response;
   } catch (error) {
     // The application may have replaced `fetch` with one that cannot take this detour, as that of undici 7 cannot.
@@ -60,6 +62,11 @@ export async function sendWithDetour<T>(
   } finally {
     clearTimeout(timer);
   }
+}
+
+function onResponse(url: string, detour: Detour, status: number): void {
+  if (!REFUSALS.includes(status)) detour.hasWorked = true;
+  if (!detour.hasWorked || detour.endsOnResponse) replaceDetour(url, detour, undefined);
 }
 
 function onSilence(url: string, detour: Detour | undefined): void {

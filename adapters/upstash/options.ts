@@ -32,6 +32,9 @@ export interface UpstashOptions {
   /**
    * A custom `fetch` implementation. The adapter only works around a dead connection with the global one, so on Node.js
    * and Deno, turn off HTTP/2 in yours. Otherwise, one dead connection can fail every lock for minutes.
+   *
+   * If your requests have to go through a proxy, pass your `fetch` here instead of wrapping the global one, because the
+   * workaround can bypass such a wrapper's proxy.
    * @default the global `fetch`, looked up on each request
    */
   fetch?: Fetch | undefined;

@@ -20,6 +20,8 @@ interface Network {
   routes: Route[];
   silent: Set<Route>;
   failing: Set<Route>;
+  /** The routes whose responses have another status than 200. */
+  statuses: Map<Route, number>;
   /** Sends a request with a new adapter, and lets `ms` pass. */
   send(ms: number, options?: Partial<UpstashOptions>): Promise<void>;
 }
@@ -43,6 +45,7 @@ function withNetwork(work: (network: Network) => Promise<void>): Promise<void> {
     routes: [],
     silent: new Set(["usual"]),
     failing: new Set(),
+    statuses: new Map(),
     async send(ms, options) {
       const transport = upstash({ url: network.url, token: "token", ...options });
       requests.push(outcome(transport.set("key", "token", { nx: true, px: 1000 })));
@@ -55,7 +58,7 @@ function withNetwork(work: (network: Network) => Promise<void>): Promise<void> {
     network.routes.push(route);
     if (network.failing.has(route)) throw new TypeError("fetch failed");
     if (network.silent.has(route)) await new Promise((_, reject) => signal?.addEventListener("abort", reject));
-    return { status: 200, text: async () => '{"result":"OK"}' } as Response;
+    return { status: network.statuses.get(route) ?? 200, text: async () => '{"result":"OK"}' } as Response;
   }
 
   return withOwnFetch(respond, async () => {
@@ -122,6 +125,33 @@ test("a detour is abandoned if its first request fails, which is resent", () =>
 
     expect(routes).toEqual(["usual", 1, "usual"]);
     expect(closed).toEqual([1]);
+  }));
+
+test.for([401, 403])("a detour is abandoned if its first response is a %i", (status) =>
+  withNetwork(async ({ send, routes, silent, statuses }) => {
+    stubDeno();
+    statuses.set(1, status);
+    await send(5000);
+
+    silent.clear();
+    await send(0);
+    await send(0);
+
+    expect(routes).toEqual(["usual", 1, "usual"]);
+  }),
+);
+
+test("a detour that has worked outlasts a refusal", () =>
+  withNetwork(async ({ send, routes, statuses }) => {
+    stubDeno();
+    await send(5000);
+    await send(0);
+
+    statuses.set(1, 401);
+    await send(0);
+    await send(0);
+
+    expect(routes).toEqual(["usual", 1, 1, 1]);
   }));
 
 test("a detour that never responds takes turns with the usual route", () =>
