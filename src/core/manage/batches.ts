@@ -21,8 +21,24 @@ export async function requestEach<Name, Result>(
     const batch = names.slice(requests.length, requests.length + size).map((name) => request(name));
     requests.push(...batch);
 
-    const outcomes = await Promise.allSettled(batch);
-    if (outcomes.every(({ status }) => status === "rejected")) break;
+    const hasSuccess = await awaitProgress(batch);
+    if (!hasSuccess) break;
   }
   return settleAll(requests);
+}
+
+/**
+ * Resolves to whether any request has succeeded, once half of them have or all have settled. One name may wait for a
+ * guarded transaction, which must not hold up the later batches.
+ */
+function awaitProgress(batch: readonly Promise<unknown>[]): Promise<boolean> {
+  return new Promise((resolve) => {
+    let successes = 0;
+    function countSuccess(): void {
+      successes++;
+      if (successes >= batch.length / 2) resolve(true);
+    }
+
+    void Promise.allSettled(batch.map((request) => request.then(countSuccess))).then(() => resolve(successes > 0));
+  });
 }

@@ -53,3 +53,17 @@ test("one failing name does not stop the later batches of forceRelease", async (
 
   expect(lockKeys(store)).toEqual(["lock:seat:3"]);
 });
+
+test.for([
+  { slow: 32, isStarted: true },
+  { slow: 33, isStarted: false },
+])("with $slow slow names in a batch, the next one starts before they end: $isStarted", async ({ slow, isStarted }) => {
+  const { clock, locks, network } = virtualLocksWithoutGetMany();
+  network.treat = ({ nth }) => (nth <= slow ? { requestDelay: 1000 } : undefined);
+
+  const calling = locks.forceRelease(SEATS);
+  await clock.advance(500);
+
+  expect(network.calls).toHaveLength(isStarted ? SEATS.length : 64);
+  await clock.runUntilSettled(calling);
+});
