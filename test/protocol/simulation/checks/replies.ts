@@ -43,8 +43,6 @@ function checkLateRenewal(witness: Witness, message: Message, value: unknown): v
   const { client, token } = message;
   for (const holding of witness.holdings) {
     if (holding.client !== client || holding.lease.token !== token) continue;
-    // Two leases with one token have the same events, so the loss of one marks both as lost.
-    if (holding.token.shared) continue;
 
     const { ended, lease } = holding;
     const timeLeft = () => lease.expiresAt - client.clock.now();

@@ -123,6 +123,8 @@ export class Witness {
     this.count(`lost: ${reason}`);
     for (const holding of this.holdings) {
       if (holding.client !== client || holding.token.label !== owner) continue;
+      // Two leases with one token have the same events.
+      if (reason !== "closed" && holding.lease.held) continue;
       checkLost(this, holding, `${reason}`);
       if (reason === "closed") holding.isStopped = true;
       else recordEnding(holding, "lost");
