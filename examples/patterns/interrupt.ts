@@ -2,32 +2,45 @@ import type { Lease, Locks } from "holdfast";
 
 const WAIT = "1m";
 
+/**
+ * How often the holder checks for a stop, in milliseconds. Each check is a
+ * subrequest, so a free Worker on Upstash must raise it for work that takes
+ * over 35 seconds.
+ */
+const POLL_INTERVAL = 1000;
+
 /** The short TTL limits how long a caller that has crashed interrupts others. */
 const STOP_OPTIONS = { fair: true, ttl: "5s", renew: true, wait: WAIT };
 
 const stopName = (name: string) => `stop:${name}`;
 
 /**
- * Like `request`, but asks the holder to stop, by holding a second lock until it
- * has the first. That lock is fair, so the newest caller runs last.
+ * Asks every holder of this lock to stop, until you release the returned lease.
+ * Do that as soon as you have the lock, or you interrupt yourself. The lease is
+ * that of a second lock, which is fair, so the newest caller runs last.
  */
+export function askToStop(locks: Locks, name: string): Promise<Lease> {
+  return locks.acquire(stopName(name), STOP_OPTIONS);
+}
+
+/** Like `request`, but asks the holder to stop. */
 async function interruptAndRequest<Result>(
   locks: Locks,
   name: string,
   callback: (lease: Lease) => Promise<Result>,
 ): Promise<Result> {
-  await using stop = await locks.acquire(stopName(name), STOP_OPTIONS);
+  await using stop = await askToStop(locks, name);
 
   return await locks.request(name, { wait: WAIT }, async (lease) => {
-    await stop.release(); // Otherwise, this caller would interrupt itself.
+    await stop.release();
     return callback(lease);
   });
 }
 
 /**
- * Returns a signal that aborts when `stopHolder` or `runUntilInterrupted` is
- * called for this lock, or when the lease's signal aborts. Needs
- * `AbortSignal.any`, which the Edge runtimes of Vercel and Next.js lack.
+ * Returns a signal that aborts when another caller asks this lock's holder to
+ * stop, or when the lease's signal aborts. Needs `AbortSignal.any`, which the
+ * Edge runtimes of Vercel and Next.js lack.
  */
 export async function interruptSignal(
   locks: Locks,
@@ -41,7 +54,7 @@ export async function interruptSignal(
     // Between two callers, the lock can be free while the second is queued.
     const isAsked = stop?.held || stop?.waiting;
     if (isAsked && lease.held) interrupt.abort();
-    else setTimeout(poll, 500);
+    else setTimeout(poll, POLL_INTERVAL);
   }
 
   await poll();

@@ -1,7 +1,7 @@
 /** Loads the chat routes of docs/tasks/streaming.md as functions that a test calls directly. */
 import * as ai from "ai";
 import { expect, onTestFinished, vi } from "vitest";
-import { interruptSignal, stopHolder } from "../../../../examples/patterns/interrupt.ts";
+import { askToStop, interruptSignal, stopHolder } from "../../../../examples/patterns/interrupt.ts";
 import { isLockError } from "../../../../src/index.ts";
 import { respond } from "../../../../src/respond.ts";
 import { AsyncFunction, findSample, sampleBody } from "../../../support/docs/samples.ts";
@@ -22,12 +22,22 @@ export function stoppableRoutesCode(): string {
   return code;
 }
 
+/** The same, with the page's diff that lets a new message interrupt the reply. */
+export function interruptingRoutesCode(): string {
+  const diff = findSample(PAGE, "askToStop(");
+  const [, context = ""] = /^ +(.*)$/m.exec(diff) ?? [];
+  const code = stoppableRoutesCode();
+  expect(code).toContain(context);
+  return code.replace(context, () => diff.replaceAll(/^\+/gm, ""));
+}
+
 /** `own` has what the page leaves to the application: `locks`, `model`, `loadChat` and `saveChat`. */
 export function loadRoute(code: string, method: "POST" | "DELETE", own: object): Promise<Route> {
   const scope = {
     ...ai,
     isLockError,
     respond,
+    askToStop,
     interruptSignal,
     stopHolder,
     findChat: async () => ({ id: "42" }),

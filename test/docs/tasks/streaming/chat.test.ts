@@ -18,7 +18,7 @@ import {
 import { sampleAsCommonJs, sampleExports } from "../../../support/docs/samples.ts";
 import { type HttpServer, serveHttp } from "../../../support/network/http.ts";
 import { rejection } from "../../../support/outcome.ts";
-import { clearTimersAfterTest, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
+import { clearTimersAfterTest, interruptingRoutesCode, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
 import { type Chat, handle, type Load, mockModel, type Stage, type Turn } from "./chat-server.ts";
 
 const SAMPLE = ["chat.ts", "streamText("] as const;
@@ -253,7 +253,7 @@ function setUp(code = stoppableRoutesCode()) {
   const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isPaused: true, isSaveBroken: false };
 
   /** Sends a request to a new instance and reads the body. The reply to "endless" continues while the chat is paused. */
-  async function send(method: "POST" | "DELETE", text = ""): Promise<string> {
+  async function send(method: "POST" | "DELETE", text = "", isSaveAllowed?: Promise<void>): Promise<string> {
     const locks = createLocks(store);
     onTestFinished(() => locks.close());
     const scope = {
@@ -261,6 +261,7 @@ function setUp(code = stoppableRoutesCode()) {
       model: mockModel(chat, async () => text === "endless" && chat.isPaused),
       loadChat: async () => chat.messages,
       async saveChat(_id: string, messages: ai.UIMessage[]) {
+        await isSaveAllowed;
         if (chat.isSaveBroken) throw new Error("The database is down");
         chat.messages = messages;
       },
@@ -278,7 +279,8 @@ function setUp(code = stoppableRoutesCode()) {
     chat,
     send,
     replying: () => expect.poll(() => chat.prompts.length, { message: "the reply does not start" }).toBeGreaterThan(0),
-    queued: () => expect.poll(async () => (await observer.query("chat:42")).waiting, { message: "not queued" }).toBe(1),
+    queued: (name = "chat:42") =>
+      expect.poll(async () => (await observer.query(name)).waiting, { message: "not queued" }).toBe(1),
     saved: () => chat.messages.map(({ parts }) => parts.map((part) => ("text" in part ? part.text : "")).join("")),
   };
 }
@@ -311,21 +313,35 @@ test("a new message waits for the reply without stopping it", async () => {
 
   const second = send("POST", "second");
   await queued();
-  await sleep(1200); // Two polls of the holder.
+  await sleep(2200); // Two polls of the holder.
   chat.isPaused = false;
 
   await Promise.all([first, second]);
   expect(saved()).toEqual(["endless", expect.stringMatching(/^Hello\.+ world$/), "second", "Hello world"]);
 });
 
-test("a new message stops the reply if the route calls stopHolder first", async () => {
-  const { send, replying, saved } = setUp(
-    stoppableRoutesCode().replace("return await respond(", 'await stopHolder(locks, "chat:" + id); $&'),
-  );
+test("a new message stops the reply if the route asks it to", async () => {
+  const { send, replying, saved } = setUp(interruptingRoutesCode());
   const first = send("POST", "endless");
   await replying();
 
   await Promise.all([first, send("POST", "second")]);
 
   expect(saved()).toEqual(["endless", "second", "Hello world"]);
+});
+
+test("of two quick messages, the newer one stops the reply to the older one", async () => {
+  const { send, replying, queued, saved } = setUp(interruptingRoutesCode());
+  const { promise: isSaveAllowed, resolve: allowSave } = Promise.withResolvers<void>();
+  const first = send("POST", "endless", isSaveAllowed);
+  await replying();
+
+  const older = send("POST", "endless");
+  await queued();
+  const newer = send("POST", "newer");
+  await queued("stop:chat:42");
+  allowSave();
+  await Promise.all([first, older, newer]);
+
+  expect(saved().filter(Boolean)).toEqual(["endless", "endless", "newer", "Hello world"]);
 });
