@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DOCUMENTED_DATE, LATEST_DATE, WITHOUT_NODE } from "../support/cloudflare/workerd.ts";
+import { LATEST_DATE, WITHOUT_NODE } from "../support/cloudflare/workerd.ts";
 import { bundle } from "./support/bundle.ts";
 import { answerOf } from "./support/isolate.ts";
 
@@ -89,7 +89,7 @@ export default {
   },
 };`;
 
-test.each(["2024-09-01", DOCUMENTED_DATE, LATEST_DATE])(
+test.each(["2024-09-01", "2026-07-01", LATEST_DATE])(
   "a lost lock that aborts I/O rejects with LockLostError, not workerd's copy of it (compatibility date %s)",
   async (date) => {
     const seen = await answerOf({ "index.mjs": await bundle(LOSING) }, [], date);

@@ -161,10 +161,10 @@ function buildWith(settings: object): Promise<string> {
   return run(`ln -s "${root}/node_modules/pg" node_modules/pg && wrangler deploy --dry-run`);
 }
 
-test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
-  expect(await buildWith({})).toContain("Total Upload");
+test("the Hyperdrive Worker builds from the compatibility date that the steps name", async () => {
+  expect(await buildWith({ compatibility_date: "2026-08-04" })).toContain("Total Upload");
 });
 
-test("the Hyperdrive Worker does not build without that setting", async () => {
-  await expect(buildWith({ compatibility_flags: [] })).rejects.toThrow("Could not resolve");
+test("the Hyperdrive Worker does not build with an earlier date", async () => {
+  await expect(buildWith({ compatibility_date: "2026-08-03" })).rejects.toThrow("Could not resolve");
 });

@@ -77,6 +77,8 @@ export async function startIsolate(rest: Rest): Promise<Isolate> {
       {
         name: "edge",
         ...workerOptionsFor(contents, LATEST_DATE),
+        // Without `process`, a call only has the `waitUntil` that its test passes.
+        compatibilityFlags: WITHOUT_NODE,
         ...DIRECT_SOCKET,
       },
     ],

@@ -11,14 +11,13 @@ import { BACKGROUND_WORK } from "./background-work.ts";
 
 /** The work ends once the test has requested `/finish`. */
 const WORKS_UNDER_LEASE = `
-import { waitUntil } from "cloudflare:workers";
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 
 const state = { isWorking: false, isDisconnected: false, mayFinish: false };
 export default {
   async fetch(request, env) {
-    const locks = createLocks(database(env.DB), { ttl: "1h", waitUntil });
+    const locks = createLocks(database(env.DB), { ttl: "1h" });
     if (request.url.endsWith("/finish")) state.mayFinish = true;
     if (!request.url.endsWith("/work")) return Response.json({ ...state, held: (await locks.query("job")).held });
 
@@ -30,7 +29,7 @@ export default {
   },
 };`;
 
-test("the work after acquire goes on to its release if the client disconnects", async () => {
+test("the work after acquire goes on to its release if the client disconnects, even without the waitUntil option", async () => {
   const code = await bundleWorker({
     stdin: { contents: WORKS_UNDER_LEASE, resolveDir: root },
     external: ["cloudflare:*"],
@@ -63,16 +62,10 @@ export default {
 };`;
 
 test.each([
-  { date: "2026-11-16", flags: [], aborted: false },
-  { date: "2026-11-16", flags: ["enable_request_signal"], aborted: true },
-  { date: "2026-11-17", flags: [], aborted: true },
-])("a disconnect aborts request.signal at $date with the flags $flags: $aborted", async ({ date, flags, aborted }) => {
-  const miniflare = startWorkerd({
-    ...workerOptionsFor(WATCHES_SIGNAL),
-    compatibilityDate: date,
-    compatibilityFlags: flags,
-    ...DIRECT_SOCKET,
-  });
+  { date: "2026-11-16", aborted: false },
+  { date: "2026-11-17", aborted: true },
+])("a disconnect aborts request.signal at $date: $aborted", async ({ date, aborted }) => {
+  const miniflare = startWorkerd({ ...workerOptionsFor(WATCHES_SIGNAL, date), ...DIRECT_SOCKET });
   onTestFinished(() => miniflare.dispose());
   const url = await miniflare.unsafeGetDirectURL();
   const state = () => call(new URL("/state", url), null).answer;
