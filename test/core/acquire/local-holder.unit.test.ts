@@ -160,6 +160,15 @@ describe("every poll is sent", () => {
     expect(times.length).toBeGreaterThan(5);
   });
 
+  test("by a shared caller, whose polls decide when it joins the queue", async () => {
+    const all = virtualLocks();
+    await all.locks.acquire("x");
+
+    const times = await timeOut(all, () => all.locks.acquire("x", { mode: "shared", wait: "900ms" }));
+
+    expect(times.length).toBeGreaterThan(5);
+  });
+
   test("after a failure", async () => {
     const all = virtualLocks();
     await all.locks.acquire("x");

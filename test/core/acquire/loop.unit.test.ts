@@ -65,6 +65,7 @@ describe("a polling caller gets its turn", () => {
     const all = virtualLocks();
     const names = ["item:0", "x"];
     startLoop(all, { names });
+    await all.clock.advance(100);
     const waited = all.rival.request("x", startStopwatch(all.clock));
 
     for (let item = 1; item < 50; item++) {
@@ -180,7 +181,7 @@ describe("a patient caller behind its own instance's loop", () => {
 
   test("gets the lock soon after the loop's end, however long its holds were", async () => {
     const all = virtualLocks();
-    const loop = startLoop(all, { hold: 60_000 });
+    const loop = startLoop(all, { hold: 60_000, options: { ttl: "10m" } });
     await all.clock.advance("90s");
     const call = all.locks.request("x", { wait: "10m" }, () => all.clock.monotonic());
 
