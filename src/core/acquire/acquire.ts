@@ -54,23 +54,31 @@ async function waitForLock(acquisition: Acquisition): Promise<Ending> {
   return report.endWithoutGrant();
 }
 
-/** Sleeps until the next attempt, which takes several delays if this instance holds the lock itself. */
-async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> {
-  const { context, schedule, report, wait } = acquisition;
-  report.onRetry();
+/** Sleeps until the next attempt, in the way that the last one calls for. */
+function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> | undefined {
+  acquisition.report.onRetry();
 
   // A spent token says nothing about the lock, so try a new one immediately.
-  if (isTokenSpent(result)) return;
+  if (isTokenSpent(result)) return undefined;
 
-  // The backend is overloaded, so callers must not return together, and a notification must not wake them.
   const retryAfter = failureOf(result)?.retryAfter;
-  if (retryAfter) {
-    await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), schedule.untilLastAttempt(now)));
-    return;
-  }
+  return retryAfter ? sleepInOverload(acquisition, retryAfter, now) : sleepUntilPoll(acquisition, result, now);
+}
 
-  // Callers that split a quorum's votes would do so again if they retried together.
-  const jitter = acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
+/** Callers must not return to an overloaded backend together, and a notification must not wake them. */
+async function sleepInOverload(
+  { context, schedule, wait }: Acquisition,
+  retryAfter: number,
+  now: number,
+): Promise<void> {
+  await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), schedule.untilLastAttempt(now)));
+}
+
+/** Sleeps for one delay, or for several while this instance holds the lock itself. A notification ends the sleep. */
+async function sleepUntilPoll(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> {
+  const { context, schedule, wait } = acquisition;
+  const jitter = chooseJitter(acquisition, now);
+
   for (let from = now; ;) {
     const pause = atLeastShortestDelay(acquisition.chooseDelay()) + jitter;
     const longestPause = untilRequiredAttempt(acquisition, from);
@@ -81,13 +89,17 @@ async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult
     // A timer can fire early or late, so both its delay and the clock have to be short of that attempt.
     const wokeAt = context.clock.monotonic();
     if (Math.max(pause, wokeAt - from) >= longestPause) return;
-    if (!mayOmitPolls(acquisition, result)) return;
-    const yieldsToLoop = acquisition.yieldsToLoop();
-    if (context.localHolders.claimPoll(acquisition.claim.keys.lock, wokeAt, { yieldsToLoop })) return;
+    if (claimPoll(acquisition, result, wokeAt)) return;
 
     schedule.omitAttempt();
     from = wokeAt;
   }
+}
+
+/** Callers that split a quorum's votes would do so again if they retried together. */
+function chooseJitter(acquisition: Acquisition, now: number): number {
+  const { context, schedule } = acquisition;
+  return acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
 }
 
 /** The last attempt, and the one at the holder's expiry, are never later than this and never omitted. */
@@ -96,6 +108,14 @@ function untilRequiredAttempt(acquisition: Acquisition, now: number): number {
   // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
   const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? schedule.untilHolderExpires(now) : Infinity;
   return Math.min(untilExpiry, schedule.untilLastAttempt(now));
+}
+
+/** Returns whether the poll that is due now has to be sent. */
+function claimPoll(acquisition: Acquisition, result: AttemptResult, now: number): boolean {
+  if (!mayOmitPolls(acquisition, result)) return true;
+
+  const { context, claim } = acquisition;
+  return context.localHolders.claimPoll(claim.keys.lock, now, { yieldsToLoop: acquisition.yieldsToLoop() });
 }
 
 /** A caller that has chosen its own delays, or that counts requests or responses, gets every poll. */
