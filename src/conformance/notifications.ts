@@ -1,33 +1,35 @@
-import type { Wakeups } from "../index.ts";
+import type { Transport, Wakeups } from "../index.ts";
 import { createLocks } from "../index.ts";
 import { equal } from "./assert.ts";
-import type { Fixture, TimedScenario } from "./fixture.ts";
-import { unlessSlowerThan } from "./pace.ts";
-import { createTap } from "./tap.ts";
-import { until } from "./time.ts";
+import type { Fixture, Scenario } from "./fixture.ts";
+import { startStopwatch, until } from "./time.ts";
 
-/** On a slow machine, an adapter may give up on a subscription after this many milliseconds. */
-const SUBSCRIBE_TIMEOUT = 2000;
+/** On a slow machine, an adapter may give up on a subscription after this many milliseconds, less a timer's error. */
+const SUBSCRIBE_TIMEOUT = 1995;
 
 /** Waiters fall back to polling, so the other tests pass even if `listen` never works. */
-export function testNotifications(timed: TimedScenario): void {
-  timed("a waiter acquires a released lock, and listen, if implemented, notifies it", async (fixture) => {
+export function testNotifications(scenario: Scenario): void {
+  scenario("a waiter acquires a released lock, and listen, if implemented, notifies it", async (fixture) => {
     const { wakeups } = fixture.transport;
     if (!wakeups) return handOver(fixture);
+
+    const failure = wakeups.independent
+      ? "listen() delivered no message after another listener of its channel had left, despite `independent`"
+      : "listen() delivered no message";
 
     // A waiter's own request can overtake the message, so one handover may not be enough.
     await until(async () => {
       const spy = spyOn(wakeups);
       await handOver(fixture, spy);
       return spy.messages.some((message) => message !== "");
-    }, "listen() subscribed, but delivered no message");
+    }, failure);
   });
 }
 
 interface Spy {
   wakeups: Wakeups;
   messages: string[];
-  /** Settles like the first call of `listen`. */
+  /** Resolves once the first call of `listen` has subscribed or timed out, and rejects if it has failed. */
   subscribed(): Promise<void>;
 }
 
@@ -40,12 +42,17 @@ function spyOn(wakeups: Wakeups): Spy {
       messages.push(message);
       onMessage(message);
     };
-    const subscription = unlessSlowerThan(SUBSCRIBE_TIMEOUT, () =>
-      wakeups.listen(channel, record, key).catch((cause) => {
-        throw new Error(`listen() must subscribe, but rejected with ${cause}`, { cause });
-      }),
-    );
-    subscriptions.push(subscription);
+    const elapsed = startStopwatch();
+    const subscription = wakeups.listen(channel, record, key);
+
+    const checked = subscription
+      .then(() => passSecondListener(wakeups, channel, key))
+      .catch((cause) => {
+        if (elapsed() < SUBSCRIBE_TIMEOUT)
+          throw new Error(`listen() must subscribe, but rejected with ${cause}`, { cause });
+      });
+    checked.catch(() => {});
+    subscriptions.push(checked);
     return subscription;
   };
 
@@ -57,11 +64,24 @@ function spyOn(wakeups: Wakeups): Spy {
   return { wakeups: { listen }, messages, subscribed };
 }
 
+/** If the adapter claims that its listeners are independent, a second one comes and goes. */
+async function passSecondListener(wakeups: Wakeups, channel: string, key?: string): Promise<void> {
+  if (!wakeups.independent) return;
+
+  const unsubscribe = await wakeups.listen(channel, () => {}, key);
+  unsubscribe();
+}
+
 /** Releases a lock that another client is waiting for. It bypasses `compose`, because a quorum never subscribes. */
 async function handOver({ transport, otherTransport, prefix }: Fixture, spy?: Spy): Promise<void> {
+  const spied: Transport = {
+    set: (...request) => transport.set(...request),
+    eval: (...request) => transport.eval(...request),
+    ...(spy && { wakeups: spy.wakeups }),
+  };
   const options = { prefix, fair: true, ttl: "2m", wait: "1m", commandTimeout: "1m", onEvent() {} } as const;
   const holders = createLocks(otherTransport, options);
-  const waiters = createLocks({ ...createTap(transport).transport, ...(spy && { wakeups: spy.wakeups }) }, options);
+  const waiters = createLocks(spied, options);
   try {
     const holder = await holders.acquire("a");
     const wait = waiters.acquire("a");

@@ -22,8 +22,3 @@ export async function until(condition: () => unknown, what: string): Promise<voi
     await sleep(Math.min(100, 5 + elapsed() / 5));
   }
 }
-
-/** Resolves when the signal has aborted. */
-export async function untilAborted(signal: AbortSignal, what: string): Promise<void> {
-  await until(() => signal.aborted, what);
-}

@@ -1,7 +1,6 @@
 import type { Transport } from "../index.ts";
 import { equal, ok, rejects } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { createTap } from "./tap.ts";
 import { startStopwatch, until } from "./time.ts";
 
 const setIfAbsent = (transport: Transport, key: string, px: number, value = "somebody") =>
@@ -74,14 +73,17 @@ export function testTransport(scenario: Scenario): void {
 
   scenario("eval returns arrays of strings and integers", async ({ transport, open }) => {
     const replies: unknown[] = [];
-    const { transport: tapped } = createTap(transport, async (request) => {
-      const reply = await request();
-      replies.push(reply);
-      return reply;
-    });
+    const recording: Transport = {
+      set: (...request) => transport.set(...request),
+      async eval(...request) {
+        const reply = await transport.eval(...request);
+        replies.push(reply);
+        return reply;
+      },
+    };
 
     // Ignore the error, because the assertions below describe a bad reply more precisely.
-    const query = open(tapped).query("a");
+    const query = open(recording).query("a");
     query.catch(() => {});
     await until(() => replies.length, "no reply arrived");
 
@@ -113,19 +115,6 @@ export function testTransport(scenario: Scenario): void {
     }
 
     await Promise.all(keys.map((key) => locks.forceRelease(key)));
-  });
-
-  scenario("deleteIf, if implemented, deletes the key only if the value matches", async (fixture) => {
-    const { transport, prefix, assertTaken, assertFree } = fixture;
-    // A wrong reply fails the test. An error does not, because the library then falls back to the script.
-    const deleteIf = async (value: string) => transport.deleteIf?.(`${prefix}a`, value).catch(() => undefined);
-
-    const lease = await fixture.locks.acquire("a");
-    ok((await deleteIf("somebody")) !== 1, "deleteIf() of another value returned 1");
-    ok((await deleteIf(lease.token.slice(0, -1))) !== 1, "deleteIf() of a prefix of the value returned 1");
-    await assertTaken("a", "deleteIf() of another value");
-    if ((await deleteIf(lease.token)) === 1) await assertFree("a", "deleteIf() returned 1");
-    else await assertTaken("a", "deleteIf() did not return 1");
   });
 
   scenario("getMany, if implemented, returns the values in order, and null for a missing key", async (fixture) => {

@@ -1,24 +1,26 @@
-import { setImmediate } from "node:timers/promises";
-import { expect, test } from "vitest";
+// In virtual time, because the suite allows for slow responses, and waits 25 seconds for a message.
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { MemoryTransport } from "../../adapters/memory.ts";
 import { memory } from "../../adapters/memory.ts";
 import { conformance } from "../../src/conformance/index.ts";
+import { sleep } from "../../src/conformance/time.ts";
 import type { Transport, Wakeups } from "../../src/index.ts";
 import { createLocks } from "../../src/index.ts";
+import { fullSuite } from "../support/scenarios/on-sources.ts";
+import type { Suite } from "../support/scenarios/suite.ts";
+import { inVirtualTime } from "../support/scenarios/virtual-time.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
 
 /** Runs the suite, or the tests that match `only`, and returns the name and message of each failure. */
-async function failures(transport: () => Transport, only = /^/): Promise<string[]> {
+async function failures(transport: () => Transport, only = /^/, suite: Suite = conformance): Promise<string[]> {
   const chosen: { name: string; fn: () => Promise<void> }[] = [];
-  conformance({ test: (name, fn) => only.test(name) && chosen.push({ name, fn }), transport });
+  suite({ test: (name, fn) => only.test(name) && chosen.push({ name, fn }), transport });
   expect(chosen.length, `tests called ${only}`).toBeGreaterThan(0);
+
   const failed: string[] = [];
-  async function runner(): Promise<void> {
-    for (let next = chosen.shift(); next; next = chosen.shift()) {
-      const { name, fn } = next;
-      await fn().catch((error) => failed.push(`${name}: ${error.message}`));
-    }
-  }
-  await Promise.all(Array.from({ length: 20 }, runner));
+  for (const { name, fn } of chosen) await inVirtualTime(fn).catch((error) => failed.push(`${name}: ${error.message}`));
   return failed;
 }
 
@@ -136,7 +138,7 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
       return {
         async eval(...args) {
           replies.push(inner.eval(...args));
-          await setImmediate();
+          await sleep(1);
           return replies.pop();
         },
       };
@@ -149,7 +151,7 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     (inner) => ({
       async eval(script, keys, args) {
         // The replies arrive one by one, as they do over HTTP.
-        await setImmediate();
+        await sleep(1);
         return inner.eval(
           script,
           keys.map((key) => key + args[0]),
@@ -157,8 +159,8 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
         );
       },
     }),
-    "wrapping: calls of a wrapped function exclude one another",
-    /concurrent calls: expected 1, got 2/,
+    "locks: competing callbacks run one at a time",
+    /concurrent callbacks: expected 1, got \d+/,
   ],
   [
     "returns arrays as JSON",
@@ -169,26 +171,8 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
   [
     "prefixes keys only in set",
     (inner) => ({ set: (key, value, options) => inner.set(`app:${key}`, value, options) }),
-    "neighbours: holdfast excludes another library, with fencing",
+    "locks: holdfast excludes another library, with fencing",
     /their SET NX PX while we hold the lock: expected null, got "OK"/,
-  ],
-  [
-    "deletes without comparing",
-    (inner) => ({
-      async deleteIf(key) {
-        return (await createLocks(inner, { prefix: "" }).forceRelease(key)) ? 1 : 0;
-      },
-    }),
-    "port: deleteIf, if implemented, deletes the key only if the value matches",
-    /deleteIf\(\) of another value returned 1/,
-  ],
-  [
-    "reports a deletion without deleting",
-    (inner) => ({
-      deleteIf: async (key, value) => Number(inner.entries().some((each) => each.key === key && each.value === value)),
-    }),
-    "port: deleteIf, if implemented, deletes the key only if the value matches",
-    /deleteIf\(\) returned 1: the lock "a" should be free/,
   ],
   [
     "hides the reach of the receipts",
@@ -198,7 +182,7 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
         return Array.isArray(reply) && reply[0] === "gone" ? ["gone", -1, "", "="] : reply;
       },
     }),
-    "release: a repeated release reports that its key was deleted, with fencing",
+    "locks: a release reports that its key was deleted",
     /request\(\) whose key was deleted/,
   ],
   [
@@ -213,12 +197,12 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
         },
       };
     },
-    "operators: query reports the holder without changing the lock",
+    "locks: query reports the holder without changing the lock",
     /held: expected true, got false/,
   ],
 ];
 
-test.concurrent.each(WRONG)("the suite catches an adapter that %s", async (_, wrong, caughtBy, message) => {
+test.each(WRONG)("the suite catches an adapter that %s", async (_, wrong, caughtBy, message) => {
   const inner = memory();
   const [failure, ...others] = await failures(
     () => ({ set: inner.set, eval: inner.eval, ...wrong(inner) }),
@@ -228,19 +212,36 @@ test.concurrent.each(WRONG)("the suite catches an adapter that %s", async (_, wr
   expect(failure).toMatch(message);
 });
 
-test.concurrent("the suite catches two clients that use different backends", async () => {
+test("the suite catches two clients that use different backends", async () => {
   expect((await failures(() => memory(), exactly(SET_NX))).join()).toMatch(
     /by a second client: expected null, got "OK"/,
   );
 });
 
-test.concurrent("every test fails with the original error if the transport cannot be created", async () => {
+test("every test fails with the original error if the transport cannot be created", async () => {
   const refused = () => {
     throw new Error("no address");
   };
   const failed = await failures(refused);
-  expect(failed.length).toBeGreaterThan(100);
+  expect(failed.length).toBeGreaterThan(30);
   for (const failure of failed) expect(failure).toMatch(/: no address$/);
+});
+
+test.each<[string, Wakeups["listen"], RegExp]>([
+  ["always rejects", () => Promise.reject(new Error("no pub/sub")), /must subscribe, but rejected .* no pub\/sub/],
+  ["delivers nothing", async () => () => {}, /delivered no message/],
+])("the suite catches an adapter whose listen %s", async (_, listen, message) => {
+  const transport = { ...memory(), wakeups: { listen } };
+  expect(await failures(() => transport)).toEqual([expect.stringMatching(message)]);
+});
+
+test("an adapter passes although its first subscription times out", async () => {
+  const inner = memory();
+  const listen = vi
+    .fn((inner.wakeups as Wakeups).listen)
+    .mockImplementationOnce(() => new Promise((_, reject) => setTimeout(reject, 2000, new Error("timed out"))));
+
+  expect(await failures(() => ({ set: inner.set, eval: inner.eval, wakeups: { listen } }))).toEqual([]);
 });
 
 /** Unsubscribing ends all listeners of the channel, like `unsubscribe(channel)` in node-redis. */
@@ -257,14 +258,27 @@ function sharingSubscriptions(claims: Partial<Wakeups>): Transport {
   return { set: inner.set, eval: inner.eval, wakeups: { listen, ...claims } };
 }
 
-test.concurrent("an adapter that unsubscribes whole channels passes the single-flight tests", async () => {
+test("an adapter that unsubscribes whole channels passes, as do its single flights", async () => {
   const transport = sharingSubscriptions({});
-  expect(await failures(() => transport, /^single flight:/)).toEqual([]);
+  expect(await failures(() => transport, /^(port|locks|single flight):/, fullSuite)).toEqual([]);
 });
 
-test.concurrent("the suite catches an adapter that wrongly claims independent listeners", async () => {
+test("the suite catches an adapter that wrongly claims independent listeners", async () => {
   const transport = sharingSubscriptions({ independent: true });
-  expect((await failures(() => transport, /stops waiting does not keep/)).join()).toMatch(/that kept waiting/);
+  expect(await failures(() => transport)).toEqual([expect.stringMatching(/despite `independent`/)]);
+});
+
+test("a transport that always fails leaves no unhandled rejection", async () => {
+  const leaked: unknown[] = [];
+  const record = (reason: unknown) => void leaked.push(reason);
+  process.on("unhandledRejection", record);
+  onTestFinished(() => void process.off("unhandledRejection", record));
+  const fail = () => Promise.reject(Object.assign(new Error("unavailable"), { definitive: true }));
+
+  const failed = await failures(() => ({ set: fail, eval: fail, wakeups: { listen: fail } }));
+
+  expect(failed.length).toBeGreaterThan(30);
+  expect(leaked).toEqual([]);
 });
 
 const ODD: readonly (readonly [what: string, odd: Wrong])[] = [
@@ -300,15 +314,15 @@ const ODD: readonly (readonly [what: string, odd: Wrong])[] = [
   ],
 ];
 
-test.concurrent.each(ODD)("an adapter that %s passes", async (_, odd) => {
+test.each(ODD)("an adapter that %s passes", async (_, odd) => {
   const inner = memory();
   expect(await failures(() => ({ set: inner.set, eval: inner.eval, ...odd(inner) }))).toEqual([]);
 });
 
-test.concurrent("locks stay safe over an adapter that sends every request twice", async () => {
+test("locks stay safe over an adapter that sends every request twice", async () => {
   const inner = memory();
-  const themes = /^(names|basics|keeping|release|closing|wrapping|replays|stragglers|lost replies|malformed replies):/;
-  expect(await failures(() => twice(inner) as Transport, themes)).toEqual([]);
+  const themes = /^(names|basics|keeping|release|wrapping|replays|stragglers|lost replies|malformed replies):/;
+  expect(await failures(() => twice(inner) as Transport, themes, fullSuite)).toEqual([]);
 });
 
 test("an adapter may be an instance of a class", async () => {
@@ -322,5 +336,5 @@ test("an adapter may be an instance of a class", async () => {
     }
   }
 
-  expect(await failures(() => new Adapter(), /late duplicates/)).toEqual([]);
+  expect(await failures(() => new Adapter())).toEqual([]);
 });

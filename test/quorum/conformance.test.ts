@@ -2,11 +2,11 @@ import { Redis } from "ioredis";
 import { afterAll, describe, inject, test, vi } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { memory } from "../../adapters/memory.ts";
-import { conformance } from "../../src/conformance/index.ts";
 import type { Transport } from "../../src/index.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../src/quorum.ts";
 import { rawCommands } from "../support/redis/raw-commands.ts";
+import { fullSuite } from "../support/scenarios/on-sources.ts";
 import { startRedis } from "../support/servers/redis.ts";
 
 vi.setConfig({ maxConcurrency: 40, testTimeout: 60_000 });
@@ -14,8 +14,7 @@ vi.setConfig({ maxConcurrency: 40, testTimeout: 60_000 });
 /** These tests assume a single store. A quorum outvotes one that fails or has the key, and sends more requests. */
 const OF_ONE_STORE = new RegExp(
   "^(port|neighbours|malformed replies|lost replies): |^stragglers: (a release that overtakes|a slow answer|a lease's own)" +
-    "|^keys: (a key that|a lock without expiry|another library)|^keeping: a ttl of 100 ms" +
-    "|^waiting: (tryAcquire of a held lock is null, after|wait: 0 is|wait bounds the call when a request hangs)" +
+    "|^keys: (a key that|a lock without expiry|another library)|^locks: holdfast excludes another library" +
     "|^waiting: without a fence a null is believed",
 );
 
@@ -39,7 +38,7 @@ function apart(transport: Transport, front: string): Transport {
 
 describe.concurrent("one store", () => {
   const store = memory();
-  conformance({
+  fullSuite({
     test: test.concurrent,
     transport: () => store,
     compose: (one) => quorum([one], { timeout: "10s" }),
@@ -56,7 +55,7 @@ describe.concurrent("three stores on Redis", async () => {
     await client.quit();
     await server.stop();
   });
-  conformance({
+  fullSuite({
     test: (name, run) => OF_ONE_STORE.test(name) || test.concurrent(name, run),
     transport: () => ioredis(client),
     prefix: inject("redisPrefix"),

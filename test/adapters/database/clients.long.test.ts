@@ -19,11 +19,10 @@ afterAll(async () => {
 });
 
 describe.each([false, true])("fair: %s", (fair) => {
-  for (const kind of [...POSTGRES, "postgres.js 3"] as const)
-    testDatabaseConformance(kind, () => server.url, /^/, fair);
-  for (const kind of SQLITE) testDatabaseConformance(kind, () => `${folder.path}/locks`, /^/, fair);
-  testDatabaseConformance("Turso", () => `${folder.path}/turso`, /^/, fair);
-  testD1Conformance(useD1(), /^/, fair);
+  for (const kind of [...POSTGRES, "postgres.js 3"] as const) testDatabaseConformance(kind, () => server.url, { fair });
+  for (const kind of SQLITE) testDatabaseConformance(kind, () => `${folder.path}/locks`, { fair });
+  testDatabaseConformance("Turso", () => `${folder.path}/turso`, { fair });
+  testD1Conformance(useD1(), { fair });
 });
 
 test("300 callers in six processes take turns in PostgreSQL", () =>

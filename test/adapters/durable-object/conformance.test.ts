@@ -20,6 +20,6 @@ test.each([
 ])("Durable Objects in workerd pass the conformance suite except for list(), %s", async (_, order) => {
   const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(order) });
   const { count, errors } = (await response.json()) as { count: number; errors: string[] };
-  expect(count).toBeGreaterThan(200);
-  expect(errors).toEqual([expect.stringMatching(/^operators: list .*: each lock has its own Durable Object/)]);
+  expect(count).toBeGreaterThan(150);
+  expect(errors).toEqual([expect.stringMatching(/^locks: list .*: each lock has its own Durable Object/)]);
 });

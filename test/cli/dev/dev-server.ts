@@ -2,6 +2,7 @@ import { Redis as UpstashRedis } from "@upstash/redis";
 import { afterAll, describe, inject, test, vi } from "vitest";
 import type { Transport } from "../../../src/index.ts";
 import { rawCommands } from "../../support/redis/raw-commands.ts";
+import type { Suite } from "../../support/scenarios/suite.ts";
 import { FLUSHES_SCRIPTS } from "../../support/short-suite.ts";
 import { PREFIX, type Running, start } from "../support.ts";
 
@@ -9,7 +10,6 @@ import { PREFIX, type Running, start } from "../support.ts";
 const built = (entry: string) => import(/* @vite-ignore */ new URL(`../../../dist/${entry}.js`, import.meta.url).href);
 
 export const createLocks: typeof import("../../../src/index.ts").createLocks = (await built("index")).createLocks;
-const { conformance }: typeof import("../../../src/conformance/index.ts") = await built("conformance");
 const { upstash }: typeof import("../../../adapters/upstash.ts") = await built("upstash");
 const { subscribe }: typeof import("../../../adapters/upstash-subscribe.ts") = await built("upstash-subscribe");
 
@@ -38,8 +38,8 @@ export const DEV_CLIENTS: Record<"fetch" | "subscribe" | "upstash(client)", (ser
   "upstash(client)": ({ url }) => upstash(new UpstashRedis({ url, token: "local" })),
 };
 
-/** Runs the conformance tests whose names match, with every client and in both modes. */
-export function testDevConformance(only: RegExp): void {
+/** Runs a suite of the built package with every client and in both modes. */
+export function testDevConformance(suite: Suite): void {
   vi.setConfig({ maxConcurrency: 20, testTimeout: 60_000 });
   const redis = rawCommands([inject("redisUrl")]);
   afterAll(() => redis.close());
@@ -53,8 +53,8 @@ export function testDevConformance(only: RegExp): void {
 
     for (const [client, connect] of Object.entries(DEV_CLIENTS)) {
       describe(`${mode}, ${client}`, () =>
-        conformance({
-          test: (name, run) => only.test(name) && !FLUSHES_SCRIPTS.test(name) && test.concurrent(name, run),
+        suite({
+          test: (name, run) => !FLUSHES_SCRIPTS.test(name) && test.concurrent(name, run),
           async transport() {
             server ??= startDev(flags);
             return connect(await server);

@@ -22,7 +22,7 @@ test.for([first, second])("the recorded keys keep their meaning in Redis: record
   await redis.flushall();
   for (const [key, value] of Object.entries(strings)) await redis.set(key, value, "PX", TTL);
   for (const [key, scores] of Object.entries(sortedSets)) {
-    for (const [member, score] of Object.entries(scores)) await redis.zadd(key, score, member);
+    for (const [member, score] of Object.entries<string>(scores)) await redis.zadd(key, score, member);
     await redis.pexpire(key, TTL);
   }
   const transport = withStoppedClock(ioredis(redis), time);

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { createLocks } from "holdfast";
-import { conformance } from "holdfast/conformance";
 import { ioredis } from "holdfast/ioredis";
 import { quorum } from "holdfast/quorum";
 import { deleteResult, singleFlight } from "holdfast/single-flight";
@@ -16,6 +15,7 @@ import { INTERPRETERS } from "../../support/lua/interpreters.ts";
 import { type LuaServer, startLuaServer } from "../../support/lua/server.ts";
 import { rawCommands } from "../../support/redis/raw-commands.ts";
 import { respClient } from "../../support/redis/resp.ts";
+import { fullSuite } from "../../support/scenarios/on-package.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
 import { LISTS } from "./commands.ts";
 import { compare, inMemory, OF_MEMORY } from "./compare.ts";
@@ -58,9 +58,7 @@ describe.each(Object.entries(INTERPRETERS))("%s", (_, install) => {
   describe.each([
     ["over TCP", () => overTcp(server)],
     ["over REST", () => upstash({ url: rest.url, token: rest.token, timeout: 20_000 })],
-  ])("%s", (_, transport) =>
-    conformance({ test: test.concurrent, transport, commands: (args) => commands.send(args) }),
-  );
+  ])("%s", (_, transport) => fullSuite({ test: test.concurrent, transport, commands: (args) => commands.send(args) }));
 
   test("a quorum renews a lock, and stores and deletes a result", async () => {
     const locks = createLocks(quorum(servers.map(overTcp), { maxTtl: "5s" }), { ttl: "5s", wait: "30s" });

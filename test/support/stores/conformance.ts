@@ -1,5 +1,5 @@
 import { afterAll, test } from "vitest";
-import { conformance } from "../../../src/conformance/index.ts";
+import { fullSuite } from "../scenarios/on-sources.ts";
 import type { Connection } from "./store.ts";
 
 /** Runs the conformance tests whose names match `only`. */
@@ -9,7 +9,7 @@ export function testStoreConformance(
 ): void {
   const open: Connection[] = [];
   afterAll(() => Promise.all(open.map(({ close }) => close())));
-  conformance({
+  fullSuite({
     test: (name, run) => only.test(name) && test.concurrent(name, run),
     async transport() {
       const connection = await connect();

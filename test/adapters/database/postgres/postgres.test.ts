@@ -5,6 +5,7 @@ import knex from "knex";
 import { Client, Pool } from "pg";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type DatabaseOptions, database } from "../../../../adapters/database.ts";
+import { conformance } from "../../../../src/conformance/index.ts";
 import {
   createLocks,
   type Lease,
@@ -20,7 +21,6 @@ import { expectBackendError } from "../../../support/outcome.ts";
 import { tryCommand } from "../../../support/processes/command.ts";
 import { imitateCitus } from "../../../support/servers/citus.ts";
 import { acceptsConnections, type PostgresServer, startPostgres } from "../../../support/servers/postgres.ts";
-import { CLIENT_SUITE } from "../../../support/short-suite.ts";
 import { until } from "../../../support/until.ts";
 import { testDatabaseConformance } from "../support/conformance.ts";
 import { takeTurns } from "../support/crowd.ts";
@@ -67,7 +67,7 @@ async function newUser(privileges = "SUPERUSER", setting?: string) {
 const sqlIn = ({ message }: Error) => message.split("\n\n")[1] ?? "";
 
 testDatabaseConformance("pg", () => server.url);
-testDatabaseConformance("postgres.js", () => server.url, CLIENT_SUITE);
+testDatabaseConformance("postgres.js", () => server.url, { suite: conformance });
 
 describe.each(POSTGRES)("the table, over %s", (kind) => {
   test.each(["read committed", "serializable"])("can be created by concurrent clients: %s", async (level) => {

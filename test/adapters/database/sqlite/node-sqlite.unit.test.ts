@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 // The adapter turns away a statement that has waited for 4 s, which a burst can reach on a busy machine.
 vi.setConfig({ maxConcurrency: 8 });
-testDatabaseConformance("node:sqlite", () => join(folder, "locks"), SHORT_SUITE);
+testDatabaseConformance("node:sqlite", () => join(folder, "locks"), { only: SHORT_SUITE });
 
 test("a driver that cuts integers to 32 bits, like Deno's @db/sqlite, reads the right time", async () => {
   const db = new DatabaseSync(":memory:");

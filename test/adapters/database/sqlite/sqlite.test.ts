@@ -3,12 +3,12 @@ import { DatabaseSync } from "node:sqlite";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../../adapters/database.ts";
+import { conformance } from "../../../../src/conformance/index.ts";
 import { createLocks, type Lease } from "../../../../src/index.ts";
 import { Clients, close, type Kind, SQLITE } from "../../../support/drivers/sql-clients.ts";
 import { expectBackendError } from "../../../support/outcome.ts";
 import { runCommand } from "../../../support/processes/command.ts";
 import { storageFolder } from "../../../support/servers/storage-folder.ts";
-import { CLIENT_SUITE } from "../../../support/short-suite.ts";
 import { testD1Conformance, testDatabaseConformance } from "../support/conformance.ts";
 import { takeTurns } from "../support/crowd.ts";
 import { useD1 } from "./support/d1.ts";
@@ -68,7 +68,7 @@ function setUp(kind: (typeof SQLITE)[number]) {
 
 // node:sqlite has its own file.
 for (const kind of SQLITE.filter((each) => each !== "node:sqlite"))
-  testDatabaseConformance(kind, () => `${folder.path}/conformance`, CLIENT_SUITE);
+  testDatabaseConformance(kind, () => `${folder.path}/conformance`, { suite: conformance });
 
 describe.each(SQLITE)("%s", (kind) => {
   test.each(["invoice", ODD])("the guard of %j passes until another caller has acquired the lock", async (name) => {
@@ -316,7 +316,7 @@ test("a drizzle-kit push without a table filter keeps the application's cascadin
 
 describe("D1 in workerd", () => {
   const run = useD1();
-  testD1Conformance(run, CLIENT_SUITE);
+  testD1Conformance(run, { suite: "published" });
 
   test("the guard fails the batch of a stale holder", async () => {
     expect(await run({ task: "batches", name: ODD })).toEqual({

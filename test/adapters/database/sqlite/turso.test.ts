@@ -8,10 +8,10 @@ import Libsql from "libsql";
 import AsyncLibsql from "libsql/promise";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../../adapters/database.ts";
+import { conformance } from "../../../../src/conformance/index.ts";
 import { OPEN } from "../../../support/drivers/sql-clients.ts";
 import { expectBackendError } from "../../../support/outcome.ts";
 import { storageFolder } from "../../../support/servers/storage-folder.ts";
-import { CLIENT_SUITE } from "../../../support/short-suite.ts";
 import { patientLocks } from "../../../support/stores/intercept.ts";
 import { testDatabaseConformance } from "../support/conformance.ts";
 import { TABLE_WITHOUT_CHECK } from "./support/declared-table.ts";
@@ -41,7 +41,7 @@ const REPLICAS = {
   "an embedded replica of libsql": (options?: object) => new Libsql(newFile(), { syncUrl: url, ...options }),
 };
 
-testDatabaseConformance("Turso", () => `${folder.path}/conformance`, CLIENT_SUITE);
+testDatabaseConformance("Turso", () => `${folder.path}/conformance`, { suite: conformance });
 
 test.each(Object.entries({ ...REMOTE, ...REPLICAS }))("%s sees what other instances do", async (name, open) => {
   const [one, two] = [locksOver(open()), locksOver(open())];

@@ -1,5 +1,5 @@
 import { durableObject, type LocksNamespace } from "../../../../adapters/durable-object.ts";
-import { conformance } from "../../../../src/conformance/index.ts";
+import { fullSuite } from "../../../support/scenarios/on-sources.ts";
 
 export { LocksObject } from "../../../../adapters/durable-object.ts";
 
@@ -14,7 +14,7 @@ export default {
     const { polls, fair } = (await request.json()) as { polls: boolean; fair: boolean };
     const transport = () => ({ ...durableObject(env.LOCKS), ...(polls && { wakeups: undefined }) });
     const queue: Test[] = [];
-    conformance({ test: (name, fn) => queue.push({ name, fn }), transport, fair });
+    fullSuite({ test: (name, fn) => queue.push({ name, fn }), transport, fair });
     const count = queue.length;
     const errors: string[] = [];
     async function work(): Promise<void> {

@@ -1,6 +1,6 @@
 import { afterAll, expect, inject, test } from "vitest";
-import { conformance } from "../../../../src/conformance/index.ts";
 import { runInBun } from "../../../support/redis/bun.ts";
+import { fullSuite } from "../../../support/scenarios/on-sources.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
 
 interface Outcome {
@@ -18,7 +18,7 @@ const outcomes = runInBun("conformance.ts", server.url, inject("redisPrefix")).e
 });
 
 let count = 0;
-conformance({
+fullSuite({
   test(name) {
     count++;
     test.concurrent(name, async () => {

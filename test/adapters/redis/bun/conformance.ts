@@ -1,5 +1,5 @@
 import { command } from "../../../../adapters/command.ts";
-import { conformance } from "../../../../src/conformance/index.ts";
+import { fullSuite } from "../../../support/scenarios/on-sources.ts";
 import { client, commandOf } from "./client.ts";
 
 /** Runs the suite in Bun with a minimal test runner. Prints each test's name and result as JSON lines. */
@@ -14,7 +14,7 @@ function connect() {
 
 const tests: { name: string; fn: () => Promise<void> }[] = [];
 const raw = connect();
-conformance({
+fullSuite({
   test: (name, fn) => tests.push({ name, fn }),
   transport: () => command(connect()),
   commands: raw,

@@ -3,7 +3,6 @@ import { createRequire } from "node:module";
 import { database } from "../../../../../adapters/database.ts";
 import { conformance } from "../../../../../src/conformance/index.ts";
 import { createLocks } from "../../../../../src/index.ts";
-import { CLIENT_SUITE } from "../../../../support/short-suite.ts";
 
 interface Sql {
   begin<T>(work: () => T): Promise<T>;
@@ -18,7 +17,7 @@ const clients = { "Bun.SQL, PostgreSQL": postgres, "Bun.SQL, SQLite": sqlite, "b
 const tests: [name: string, run: () => Promise<void>][] = [];
 for (const [client, db] of Object.entries(clients))
   conformance({
-    test: (name, run) => CLIENT_SUITE.test(name) && tests.push([`${client}: ${name}`, run]),
+    test: (name, run) => tests.push([`${client}: ${name}`, run]),
     transport: () => database(db),
   });
 const count = tests.length;

@@ -2,6 +2,7 @@ import { database } from "../../../../../adapters/database.ts";
 import { conformance } from "../../../../../src/conformance/index.ts";
 import { createLocks, type Lease } from "../../../../../src/index.ts";
 import { singleFlight } from "../../../../../src/single-flight.ts";
+import { fullSuite } from "../../../../support/scenarios/on-sources.ts";
 
 interface D1 {
   prepare(text: string): { raw(): Promise<unknown[][]> };
@@ -9,18 +10,21 @@ interface D1 {
   withSession(): D1;
 }
 
+const SUITES = { published: conformance, full: fullSuite };
+
 export interface Order {
   task: "suite" | "batches" | "largeResult" | "session" | "billed" | "connection";
-  only?: string;
+  /** @default "full" */
+  suite?: keyof typeof SUITES;
   fair?: boolean;
   name?: string;
 }
 
 const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> = {
-  async suite(db, { only = "", fair }) {
+  async suite(db, { suite = "full", fair }) {
     const queue: [string, () => Promise<void>][] = [];
-    conformance({
-      test: (name, fn) => name.match(only) && queue.push([name, fn]),
+    SUITES[suite]({
+      test: (name, fn) => queue.push([name, fn]),
       transport: () => database(db),
       fair,
     });

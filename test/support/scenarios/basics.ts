@@ -1,8 +1,8 @@
-import { atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atLeast, atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { startStopwatch, until } from "../../../src/conformance/time.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, releaseInTime } from "./pace.ts";
 import { createTap } from "./tap.ts";
-import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Mutual exclusion, expiry and extension. */
 export function testBasics(scenario: Scenario, timed: TimedScenario): void {
@@ -43,24 +43,6 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     const calls = Array.from({ length: 16 }, (_, index) => (index % 2 ? locks : otherLocks).tryAcquire("a"));
     const leases = (await Promise.all(calls)).filter((lease) => lease !== null);
     equal(leases.length, 1, "leases granted to 16 callers");
-  });
-
-  scenario("competing callbacks run one at a time", async ({ locks, otherLocks }) => {
-    let inside = 0;
-    let most = 0;
-    let turns = 0;
-    const callers = Array.from({ length: 10 }, async (_, index) =>
-      (index % 2 ? locks : otherLocks).request("a", { wait: "1m" }, async () => {
-        most = Math.max(most, ++inside);
-        await sleep(5);
-        inside--;
-        turns++;
-      }),
-    );
-
-    await Promise.all(callers);
-    equal(most, 1, "concurrent callbacks");
-    equal(turns, 10, "completed callbacks");
   });
 
   scenario(
@@ -129,18 +111,5 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     atLeast(await lease.extend("1s"), first + 40_000, "what a shorter extend() resolves to");
     atLeast((await otherLocks.query("a")).remaining, 35_000, "milliseconds left after a shorter extend()");
     atMost((await otherLocks.query("a")).remaining, 60_000, "milliseconds left");
-  });
-
-  scenario("the owner label is stored unchanged", async ({ locks, otherLocks }) => {
-    for (const owner of ["worker 7", "naïve ☃ 🔒", '{"json":[1]}', "12345", "two\nlines", "x".repeat(256)]) {
-      const lease = await locks.acquire("a", { owner });
-      equal(lease.owner, owner, "the lease's owner");
-      equal((await otherLocks.query("a")).holders[0]?.owner, owner, "the owner from query()");
-      equal(await lease.extend("40s").then(() => lease.release()), true, "release()");
-    }
-
-    const lease = await locks.acquire("a");
-    equal((await otherLocks.query("a")).holders[0]?.owner, undefined, "the owner of a lock without a label");
-    await lease.release();
   });
 }

@@ -1,6 +1,6 @@
-import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
+import { equal, ok, rejects, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep } from "../../../src/conformance/time.ts";
 import type { Scenario } from "./fixture.ts";
-import { sleep } from "./time.ts";
 
 /** `wrap` and `withOptions`. */
 export function testWrapping(scenario: Scenario): void {

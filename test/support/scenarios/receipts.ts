@@ -1,4 +1,4 @@
-import { equal, rejectsWithCode } from "./assert.ts";
+import { equal, rejectsWithCode } from "../../../src/conformance/assert.ts";
 import type { Scenario } from "./fixture.ts";
 import { createTap, executeTwice } from "./tap.ts";
 

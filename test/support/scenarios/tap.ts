@@ -1,4 +1,4 @@
-import type { Transport } from "../index.ts";
+import type { Transport } from "../../../src/index.ts";
 
 /** Sends one recorded request. Calling it again sends a duplicate. */
 export type Request = () => Promise<unknown>;
@@ -43,13 +43,6 @@ export function onFirstRequest(intercept: Interceptor, later: Interceptor = pass
   return (request, number) => (number === 1 ? intercept : later)(request, number);
 }
 
-/** Removes `deleteIf` from a transport, so that it always releases with the script. */
-export function withoutDeleteIf(inner: Transport): Transport {
-  // A tap has its methods as own properties, which an instance of a class does not.
-  const { deleteIf, ...transport } = createTap(inner).transport;
-  return transport;
-}
-
 /** Wraps a transport in a `Tap`. */
 export function createTap(inner: Transport, intercept: Interceptor = passThrough): Tap {
   const requests: Request[] = [];
@@ -65,9 +58,6 @@ export function createTap(inner: Transport, intercept: Interceptor = passThrough
     set: (key, value, options) => send([key], async () => inner.set(key, value, options)),
     eval: (script, named, args) => send(named, async () => inner.eval(script, named, args)),
   };
-  if (inner.deleteIf) {
-    transport.deleteIf = (key, value) => send([key], async () => inner.deleteIf?.(key, value));
-  }
   if (inner.getMany) transport.getMany = (named) => send(named, async () => inner.getMany?.(named));
   if (inner.server) transport.server = inner.server;
   if (inner.advice) transport.advice = inner.advice;

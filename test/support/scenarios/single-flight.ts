@@ -1,11 +1,10 @@
-import type { Wakeups } from "../index.ts";
-import { deleteResult, singleFlight } from "../single-flight.ts";
-import { equal, ok } from "./assert.ts";
+import { equal, ok } from "../../../src/conformance/assert.ts";
+import type { Commands } from "../../../src/conformance/index.ts";
+import { sleep, startStopwatch, until } from "../../../src/conformance/time.ts";
+import type { Wakeups } from "../../../src/index.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
 import { assumeInTime } from "./pace.ts";
-import type { Commands } from "./raw-commands.ts";
 import { createTap } from "./tap.ts";
-import { sleep, startStopwatch, until } from "./time.ts";
 
 const KEEP = { keep: "10m" } as const;
 
@@ -33,25 +32,12 @@ function withoutHeartbeat(wakeups: Wakeups): Wakeups {
 
 /** One caller computes the result, and the others share it. */
 export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void {
-  scenario("one caller computes, and concurrent and later callers get its result", async ({ locks, otherLocks }) => {
-    const { run, begun, end } = createCountedComputation();
-    const calls = [locks, otherLocks, locks, otherLocks].map((each) =>
-      inBackground(singleFlight(each, "x", KEEP, run)),
-    );
-    await until(begun, "no computation started");
-
-    end();
-    equal((await Promise.all(calls)).join(), "1,1,1,1", "the results");
-    equal(await singleFlight(otherLocks, "x", KEEP, run), 1, "the result of a later call");
-    equal(begun(), 1, "computations");
-  });
-
   timed("fresh: callers ignore a run that started earlier, and share the next one", async (fixture, ms) => {
     await assertNextRunIsShared(fixture, ms(200), async () => {});
   });
 
   timed("a caller that stops waiting does not keep the others from being notified", async (fixture, ms) => {
-    const { transport, open, otherLocks } = fixture;
+    const { transport, open, otherLocks, singleFlight } = fixture;
     const { run, begun, end } = createCountedComputation();
     const { wakeups } = transport;
     // Without heartbeats or an expiring lock, only a notification can end a wait in time.
@@ -82,21 +68,24 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
     equal((await staying).join(), "1,1", "the results of the callers that kept waiting");
   });
 
-  scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, otherLocks }) => {
-    await singleFlight(locks, "x", KEEP, () => "revoked");
+  scenario(
+    "accept: a rejected result is recomputed once and never returned",
+    async ({ locks, otherLocks, singleFlight }) => {
+      await singleFlight(locks, "x", KEEP, () => "revoked");
 
-    let refreshed = 0;
-    const options = { ...KEEP, accept: (kept: string) => kept !== "revoked" };
-    const refresh = async () => {
-      await sleep(50);
-      return `new ${++refreshed}`;
-    };
+      let refreshed = 0;
+      const options = { ...KEEP, accept: (kept: string) => kept !== "revoked" };
+      const refresh = async () => {
+        await sleep(50);
+        return `new ${++refreshed}`;
+      };
 
-    const calls = [locks, otherLocks, locks, otherLocks].map((each) => singleFlight(each, "x", options, refresh));
-    equal((await Promise.all(calls)).join(), "new 1,new 1,new 1,new 1", "the results");
-  });
+      const calls = [locks, otherLocks, locks, otherLocks].map((each) => singleFlight(each, "x", options, refresh));
+      equal((await Promise.all(calls)).join(), "new 1,new 1,new 1,new 1", "the results");
+    },
+  );
 
-  scenario("deleteResult: the next caller computes", async ({ locks, otherLocks }) => {
+  scenario("deleteResult: the next caller computes", async ({ locks, otherLocks, singleFlight, deleteResult }) => {
     await singleFlight(locks, "x", KEEP, () => "old");
     await deleteResult(otherLocks, "x");
     // The deletion takes effect after a millisecond.
@@ -115,7 +104,7 @@ export function testEvictedFlights(timed: TimedScenario, commands: Commands): vo
 }
 
 async function assertNextRunIsShared(
-  { locks, otherLocks }: Fixture,
+  { locks, otherLocks, singleFlight }: Fixture,
   timeToSend: number,
   meanwhile: () => Promise<void>,
 ): Promise<void> {

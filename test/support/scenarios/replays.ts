@@ -1,7 +1,7 @@
-import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep } from "../../../src/conformance/time.ts";
 import type { Scenario } from "./fixture.ts";
-import { createTap, executeTwice, type Request, withoutDeleteIf } from "./tap.ts";
-import { sleep } from "./time.ts";
+import { createTap, executeTwice } from "./tap.ts";
 
 /**
  * Networks, proxies and runtimes can duplicate a request. Executing it again, immediately or much later, changes
@@ -55,14 +55,10 @@ export function testReplays(scenario: Scenario): void {
     });
 
     scenario(`late duplicates do not affect the next holder, ${how}`, async ({ transport, open, otherLocks, fair }) => {
-      const requests: Request[] = [];
-      for (const carrier of [transport, withoutDeleteIf(transport)]) {
-        const tapped = createTap(carrier);
-        const old = await open(tapped.transport, { fence }).acquire("a", { ttl: "4m" });
-        await old.extend("6m");
-        await old.release();
-        requests.push(...tapped.requests);
-      }
+      const { transport: tapped, requests } = createTap(transport);
+      const old = await open(tapped, { fence }).acquire("a", { ttl: "4m" });
+      await old.extend("6m");
+      await old.release();
 
       const next = await otherLocks.acquire("a", { ttl: "2m", fence });
       for (const request of [...requests, ...requests.toReversed(), ...requests]) await request();

@@ -1,6 +1,6 @@
-import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { until } from "../../../src/conformance/time.ts";
 import type { Scenario } from "./fixture.ts";
-import { until } from "./time.ts";
 
 /** Each acquisition of a lock gets a larger fencing token than the one before. */
 export function testFencing(scenario: Scenario): void {

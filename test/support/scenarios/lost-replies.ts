@@ -1,4 +1,4 @@
-import { atLeast, equal, rejectsWithCode } from "./assert.ts";
+import { atLeast, equal, rejectsWithCode } from "../../../src/conformance/assert.ts";
 import type { Scenario } from "./fixture.ts";
 import type { Interceptor } from "./tap.ts";
 import { createTap, loseReply, loseRequest, onFirstRequest, passThrough } from "./tap.ts";

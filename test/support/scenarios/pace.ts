@@ -1,6 +1,6 @@
-import type { Lease } from "../index.ts";
-import { isLockError } from "../index.ts";
-import { startStopwatch } from "./time.ts";
+import { startStopwatch } from "../../../src/conformance/time.ts";
+import type { Lease } from "../../../src/index.ts";
+import { isLockError } from "../../../src/index.ts";
 
 /** The factors for the durations of a timed test, one for each run. */
 const PACES = [1, 3, 9];

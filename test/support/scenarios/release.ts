@@ -1,8 +1,8 @@
-import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep, startStopwatch, until } from "../../../src/conformance/time.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
 import { createTap, loseRequest } from "./tap.ts";
-import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Releasing a lock, and `minHold`. */
 export function testRelease(scenario: Scenario, timed: TimedScenario): void {

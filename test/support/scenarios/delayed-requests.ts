@@ -1,8 +1,8 @@
-import { atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atLeast, atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep, startStopwatch, until } from "../../../src/conformance/time.ts";
 import type { Scenario } from "./fixture.ts";
 import type { Interceptor, Request } from "./tap.ts";
 import { createTap, onFirstRequest, passThrough } from "./tap.ts";
-import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Holds requests back until `arrive` executes them, so that later requests overtake them. */
 function holdRequestsBack(): { intercept: Interceptor; arrive: () => Promise<void> } {

@@ -1,7 +1,7 @@
-import { atLeast, equal, ok, rejectsWithCode } from "./assert.ts";
+import { atLeast, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { until } from "../../../src/conformance/time.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { releaseInTime } from "./pace.ts";
-import { until } from "./time.ts";
 
 /** Lock values that other libraries might write. Some of them are valid JSON. */
 const TOKENS = ["6f1d0e2c-3b1a-4f0e-9f53-2d7c8c9c1a55", "12345", "true", "null", "[1]", '{"a":1}', " "];
@@ -27,26 +27,6 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
 
         ok(await locks.forceRelease("a"), "forceRelease() found nothing");
         equal((await locks.query("a")).held, false, "held after forceRelease()");
-      },
-    );
-  }
-
-  for (const fence of [true, false]) {
-    scenario(
-      `holdfast excludes another library, ${fence ? "with" : "without"} fencing`,
-      async ({ otherTransport, prefix, locks }) => {
-        const theirs = () => otherTransport.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
-        const lease = await locks.acquire("a", { fence });
-        equal(await theirs(), null, "their SET NX PX while we hold the lock");
-
-        await lease.extend("40s");
-        equal(await theirs(), null, "their SET NX PX after extend()");
-
-        equal(await lease.release(), true, "release()");
-        equal(await theirs(), "OK", "their SET NX PX after the release");
-        equal(await lease.release(), true, "a second release()");
-        equal(await theirs(), null, "their SET NX PX while they hold the lock");
-        await locks.forceRelease("a");
       },
     );
   }

@@ -1,8 +1,8 @@
-import type { LockHolder } from "../index.ts";
-import { assertRefusedByQuorum, atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
+import { assertRefusedByQuorum, atLeast, atMost, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep } from "../../../src/conformance/time.ts";
+import type { LockHolder } from "../../../src/index.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, unlessSlowerThan } from "./pace.ts";
-import { sleep } from "./time.ts";
 
 const WRONG_TOKEN = `t${"0123456789-_abcdefghij"}`;
 
@@ -88,63 +88,6 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
       const restore = async () => locks.restore(wrong as { name: string; token: string });
       await rejectsWithCode(restore(), "OPTIONS", `restore(${JSON.stringify(wrong)})`);
     }
-  });
-
-  scenario("query reports the holder without changing the lock", async ({ locks, otherLocks, assertTaken }) => {
-    const free = await otherLocks.query("a");
-    equal(free.name, "a", "name");
-    ok(!free.held && !free.kept && free.holders.length === 0, "query() did not report an unused lock as free");
-
-    const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
-    const held = await otherLocks.query("a");
-    equal(held.held, true, "held");
-    equal(held.holders.length, 1, "holders");
-    equal(held.holders[0]?.owner, "me", "owner");
-    equal(held.holders[0]?.fence, lease.fence, "fence");
-
-    await sleep(20);
-    ok((await otherLocks.query("a")).remaining < held.remaining, "query() extended the lock");
-    await assertTaken("a", "after query()");
-  });
-
-  scenario(
-    "list returns every lock under the prefix exactly once",
-    async ({ prefix, transport, otherTransport, open }) => {
-      // The prefix contains the special characters of Redis glob patterns.
-      const locks = open(transport, { prefix: `${prefix}[a-c]*?^\\` });
-      const look = open(otherTransport, { prefix: `${prefix}[a-c]*?^\\` });
-
-      const names = Array.from({ length: 24 }, (_, index) => `${index} {${index}}`);
-      await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner ${name}`, ttl: "5m" })));
-      const kept = await locks.acquire("kept", { minHold: "5m" });
-      await kept.release();
-      await (await locks.acquire("free")).release();
-      await open(transport, { prefix: `${prefix}b*?^\\` }).acquire("elsewhere");
-
-      const found = new Map<string, string | undefined>();
-      for await (const { name, holders, held } of look.list()) {
-        ok(!found.has(name), `list() returned ${JSON.stringify(name)} twice`);
-        equal(held, name !== "kept", `held of ${JSON.stringify(name)}`);
-        found.set(name, holders[0]?.owner);
-      }
-
-      equal([...found.keys()].sort().join(), [...names, "kept"].sort().join(), "the names from list()");
-      for (const name of names) equal(found.get(name), `owner ${name}`, "an owner from list()");
-
-      const matching: string[] = [];
-      for await (const { name } of look.list("2*2}")) matching.push(name);
-      equal(matching.toSorted().join(), "2 {2},22 {22}", "the names from list() with a pattern");
-      await look.forceRelease("kept");
-    },
-  );
-
-  scenario("forceRelease frees a lock and returns whether it was held", async ({ locks, otherLocks, assertFree }) => {
-    const lease = await locks.acquire("a");
-    equal(await otherLocks.forceRelease("a"), true, "forceRelease() of a held lock");
-    equal(await otherLocks.forceRelease("a"), false, "forceRelease() of a free lock");
-    equal(await lease.verify(), false, "verify() of the old holder");
-    equal(await lease.release(), false, "release() of the old holder");
-    await assertFree("a", "after forceRelease()");
   });
 
   scenario(

@@ -1,4 +1,4 @@
-import { assertRefusedByQuorum, equal, ok, rejectsWithCode } from "./assert.ts";
+import { assertRefusedByQuorum, equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** Semaphores, read-write locks, `steal` and multi-key locks. */
@@ -13,35 +13,6 @@ export function testSharing(scenario: Scenario): void {
         } else await (await locks.acquire("x", options)).release();
       }
       if (isQuorum) await rejectsWithCode(locks.acquire(["x", "y"]), "OPTIONS", "acquire() of two names");
-    },
-  );
-
-  scenario(
-    "a semaphore enforces its limit, and its holders share one fencing token",
-    async ({ locks, otherLocks, isQuorum }) => {
-      if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { limit: 3 }));
-
-      let inside = 0;
-      let most = 0;
-      const fences = new Set<number>();
-      const stay = await locks.acquire("x", { limit: 3, ttl: "1m", owner: "stays" });
-
-      await Promise.all(
-        [locks, otherLocks, locks, otherLocks, locks, otherLocks].map((its) =>
-          its.request("x", { limit: 3, wait: "30s" }, async ({ fence }) => {
-            most = Math.max(most, ++inside);
-            fences.add(fence);
-            await new Promise((resolve) => setTimeout(resolve, 30));
-            inside--;
-          }),
-        ),
-      );
-
-      ok(most <= 2, `${most} callers held the 2 remaining permits at the same time`);
-      equal([...fences].join(), `${stay.fence}`, "their fencing tokens");
-      const { holders, held } = await otherLocks.query("x");
-      equal(JSON.stringify([held, holders.map(({ owner }) => owner)]), '[true,["stays"]]', "the final holders");
-      equal(await stay.release(), true, "release()");
     },
   );
 
@@ -101,21 +72,4 @@ export function testSharing(scenario: Scenario): void {
     for (const lease of [...old, first]) equal(await lease.verify(), false, "verify() of an old holder");
     equal(await second.release(), true, "release()");
   });
-
-  scenario(
-    "a multi-key lock acquires all of its names or none",
-    async ({ locks, otherLocks, assertTaken, assertFree, isQuorum }) => {
-      if (isQuorum) return assertRefusedByQuorum(locks.acquire(["{x}1", "{y}2"]));
-
-      const both = await locks.acquire(["{x}1", "{y}2"]);
-      for (const name of ["{x}1", "{y}2"]) await assertTaken(name, "while both are held");
-      equal(await otherLocks.tryAcquire(["{w}0", "{x}1"]), null, "tryAcquire() of an overlapping set of names");
-      await assertFree("{w}0", "after that attempt");
-
-      await both.extend("1m");
-      equal(await both.verify(), true, "verify()");
-      equal(await both.release(), true, "release()");
-      for (const name of ["{x}1", "{y}2"]) await assertFree(name, "after the release");
-    },
-  );
 }

@@ -1,29 +1,17 @@
-import type { Locks } from "../api/locks.ts";
-import { createJob } from "../cron/job.ts";
-import { lastRun } from "../cron/last-run.ts";
-import { ScheduledRun } from "../cron/scheduled-run.ts";
-import { deleteResult, singleFlight } from "../single-flight.ts";
-import { equal, ok } from "./assert.ts";
+import { equal, ok } from "../../../src/conformance/assert.ts";
+import type { Locks } from "../../../src/index.ts";
 import type { Scenario } from "./fixture.ts";
 
 const MINUTE = 60_000;
 
-/** Does what `runScheduled` does with `at`. That function would bring the cron parser into this entry point. */
-function runAt(
-  locks: Locks,
-  { time, repeatable = false }: { time: number; repeatable?: boolean },
-  work: () => unknown,
-) {
-  const job = createJob(locks, "runScheduled", "x", { owner: "web" }, work);
-  return new ScheduledRun(job, { time, repeatable, wait: MINUTE }).run();
-}
-
 /** A scheduled job runs once for each time. */
 export function testScheduledRuns(scenario: Scenario): void {
   scenario("one call runs each scheduled time, and only a repeatable one repeats a failure", async (fixture) => {
-    const { locks, otherLocks } = fixture;
+    const { locks, otherLocks, runScheduled, lastRun, singleFlight, deleteResult } = fixture;
+    const runAt = (its: Locks, options: { at: Date; repeatable?: boolean }, job: () => unknown) =>
+      runScheduled(its, "x", { ...options, owner: "web", wait: MINUTE }, job);
     const minute = Math.floor(Date.now() / MINUTE) * MINUTE;
-    const [earlier, later] = [{ time: minute - MINUTE }, { time: minute }];
+    const [earlier, later] = [{ at: new Date(minute - MINUTE) }, { at: new Date(minute) }];
     const succeed = () => {};
     const fail = () => Promise.reject(new Error("failed"));
 

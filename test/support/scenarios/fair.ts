@@ -1,9 +1,9 @@
-import type { Lease, Transport } from "../index.ts";
-import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
+import { equal, ok, rejects, rejectsWithCode } from "../../../src/conformance/assert.ts";
+import { sleep, startStopwatch, until } from "../../../src/conformance/time.ts";
+import type { Lease, Transport } from "../../../src/index.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
 import { createTap, executeTwice, loseReply } from "./tap.ts";
-import { sleep, startStopwatch, until } from "./time.ts";
 
 const FAIR = { fair: true } as const;
 
@@ -123,23 +123,6 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     const lease = await fixture.otherLocks.tryAcquire("a", FAIR);
     ok(lease, "tryAcquire() failed although the queue should be empty");
     await lease.release();
-  });
-
-  scenario("fair and unfair callers exclude each other", async ({ locks, otherLocks }) => {
-    const unfair = await otherLocks.acquire("a", { fair: false });
-    equal(await locks.tryAcquire("a", FAIR), null, "fair tryAcquire() of a lock held by an unfair caller");
-
-    const wait = locks.acquire("a", FAIR);
-    await sleep(100);
-    equal(await unfair.release(), true, "release()");
-    const lease = await wait;
-    ok(lease.fence > unfair.fence, `fencing token ${lease.fence} is not larger than ${unfair.fence}`);
-    equal(
-      await otherLocks.tryAcquire("a", { fair: false }),
-      null,
-      "unfair tryAcquire() of a lock held by a fair caller",
-    );
-    equal(await lease.release(), true, "release() of the waiter's lease");
   });
 
   timed(

@@ -1,4 +1,4 @@
-import { equal, ok, rejectsWithCode } from "./assert.ts";
+import { equal, ok, rejectsWithCode } from "../../../src/conformance/assert.ts";
 import type { Scenario } from "./fixture.ts";
 import { createTap, type Interceptor, onFirstRequest, passThrough } from "./tap.ts";
 

@@ -1,0 +1,15 @@
+import { createLocks } from "holdfast";
+import { conformance } from "holdfast/conformance";
+import { lastRun, runScheduled } from "holdfast/cron";
+import { deleteResult, singleFlight } from "holdfast/single-flight";
+import { createFullSuite, type Suite } from "./suite.ts";
+
+/** The full suite on the built package, whose scripts are minified. */
+export const fullSuite: Suite = createFullSuite({
+  conformance,
+  createLocks,
+  singleFlight,
+  deleteResult,
+  runScheduled,
+  lastRun,
+});
