@@ -1,5 +1,4 @@
 import { AdapterError, RETRY_WITHOUT_DELAY } from "../../src/backend/adapter-error.ts";
-import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { FLIGHT_STORE } from "../../src/protocol/flight-scripts.ts";
 import { RELEASE, STORE_RESULT } from "../../src/protocol/lock-scripts.ts";
 import { QUEUE_RELEASE } from "../../src/protocol/queue-scripts.ts";
@@ -66,7 +65,7 @@ export class OpenRequests {
 }
 
 /** Looking a script up in `NAME_BY_SOURCE` instead would add every script to an edge bundle. */
-const RELEASE_SCRIPTS = [DELETE_IF, RELEASE, QUEUE_RELEASE, SHARED_RELEASE, QUORUM_RELEASE, FLIGHT_STORE];
+const RELEASE_SCRIPTS = [RELEASE, QUEUE_RELEASE, SHARED_RELEASE, QUORUM_RELEASE, FLIGHT_STORE];
 
 export function isReleaseScript(script: string): boolean {
   return RELEASE_SCRIPTS.includes(script) || script.startsWith(STORE_RESULT);

@@ -3,7 +3,6 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { nonce } from "../support/cache-busting.ts";
-import { withDeleteIf } from "../support/delete-if.ts";
 import { withResend } from "../support/resend.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { deriveOnce } from "./derived-source.ts";
@@ -38,14 +37,13 @@ export function createClientTransport(client: UpstashClient): Transport {
     client.eval(source, keys, args).then(undefined, (error) => explainPipelineError(error, args));
   const evaluate = withNonce(withKeyLocking(send));
 
-  // The client tries to parse each string of a response as JSON, which is slow when it fails. `deleteIf` returns a number.
-  const transport = withDeleteIf({
+  const transport: Transport = {
     set: async (key, value, { px }) => ((await evaluate(SET_IF_ABSENT, [key], [value, `${px}`])) === 1 ? "OK" : null),
     eval: evaluate,
     // A cached or shifted response cannot have a new token, so this needs no nonce.
     ...(client.mget && { getMany: async (keys) => client.mget?.(...keys) }),
     pipelines: (client as { enableAutoPipelining?: unknown }).enableAutoPipelining === true,
-  });
+  };
   return withResend(transport, { shouldResend: isConnectionError });
 }
 

@@ -2,8 +2,7 @@
 
 import type { Transport } from "../../src/api/transport.ts";
 import { VERSION } from "../../src/protocol/version.ts";
-import { createCommandTransport, type SendCommand, type Senders } from "../support/command.ts";
-import { OpenRequests } from "../support/open-requests.ts";
+import { createCommandTransport, type Senders } from "../support/command.ts";
 import { Resender } from "../support/resend.ts";
 import { isConnectionError, withDevServerHint } from "./connection-errors.ts";
 import { createScriptSender } from "./evalsha.ts";
@@ -22,11 +21,9 @@ export function createRestTransport(options: UpstashOptions): Transport {
     sendCommand: (command) => resender.send(() => send(command), command.timeout),
     sendScript: (command) => resender.send(() => sendScript(command), command.timeout),
   };
-  const openRequests = new OpenRequests();
 
   const transport: Transport = {
-    ...createCommandTransport(senders, openRequests),
-    deleteIf: createDeleteIf(send, openRequests),
+    ...createCommandTransport(senders),
     getMany: (keys, timeout) => senders.sendCommand({ kind: "read", timeout, words: ["MGET", ...keys] }),
     // A getter, because Next.js may patch `fetch` after this has run.
     get pipelines() {
@@ -37,20 +34,4 @@ export function createRestTransport(options: UpstashOptions): Transport {
   if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);
 
   return isDevServer(options) ? withDevServerHint(transport) : transport;
-}
-
-/** Releases with DELEX until a server rejects it. Whenever this deletes nothing, the caller runs the release script. */
-function createDeleteIf(send: SendCommand, openRequests: OpenRequests): Required<Transport>["deleteIf"] {
-  let supportsDelex = true;
-  return async (key, value, timeout) => {
-    openRequests.onRelease(value);
-    if (!supportsDelex) return 0;
-
-    try {
-      return await send({ kind: "release", key, timeout, words: ["DELEX", key, "IFEQ", value] });
-    } catch (error) {
-      if (/unknown command|not available/i.test((error as Error).message)) supportsDelex = false;
-      throw error;
-    }
-  };
 }

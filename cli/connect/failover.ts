@@ -25,7 +25,6 @@ export function withFailover(first: Connection, options: FailoverOptions): Conne
     ...first.transport,
     set: (...args) => follower.send((current) => current.set(...args)),
     eval: (...args) => follower.send((current) => current.eval(...args)),
-    deleteIf: (...args) => follower.send((current) => (current as Required<Transport>).deleteIf(...args)),
     getMany: (...args) => follower.send((current) => (current as Required<Transport>).getMany(...args)),
   };
   return { ...first, transport, close: () => follower.close() };

@@ -29,13 +29,12 @@ export function withFailFast({ transport, command, isServerError }: RedisConnect
     };
   }
 
-  const { set, eval: run, deleteIf, getMany } = transport;
+  const { set, eval: run, getMany } = transport;
   return {
     transport: {
       ...transport,
       set: unlessDown(set),
       eval: unlessDown(run),
-      ...(deleteIf && { deleteIf: unlessDown(deleteIf) }),
       ...(getMany && { getMany: unlessDown(getMany) }),
     },
     command: unlessDown(command),

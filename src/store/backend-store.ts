@@ -1,10 +1,8 @@
 import type { Clock } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
-import { classifyForTransport } from "../backend/backend-error.ts";
-import { FailureError } from "../backend/failures.ts";
 import { judgeRelease, sendWithReceipt, withReceiptKey } from "../backend/receipt.ts";
-import { isSlotMoving } from "../backend/redis-errors.ts";
+import { isSlotMoving, lacksPermission } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
 import { Runner } from "../backend/runner.ts";
@@ -111,29 +109,21 @@ export class BackendStore implements LockStore {
   ): Promise<ReleaseOutcome> {
     const { keys, token, settings } = request.claim;
     const keepFor = request.keepFor?.() ?? 0;
-
-    const isPlainDeletion = !receipt && !keepFor && !needsScript(request);
-    if (isPlainDeletion && this.transport.deleteIf) {
-      const isDeleted = await this.#tryDeleteIf(request.claim, send);
-      if (isDeleted) return "freed";
-    }
-
     const recordTtl = settings.fence ? settings.recordTtl : undefined;
     const args = listArguments("release", { token, keepFor, recordTtl, receiptMode: receipt?.mode });
-    const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
-    const answer = await this.runner.release(request, { name: "release", keys: allKeys, args, send });
-    return judgeRelease(this.runner.clock, answer, receipt);
-  }
 
-  /** After a failure, the script determines what happened, unless it would run into the same rate limit. */
-  async #tryDeleteIf({ keys, token }: Claim, send: SendRequest): Promise<boolean> {
-    const { transport } = this;
     try {
-      return (await send((ms) => transport.deleteIf?.(keys.lock, token, ms) as Promise<unknown>)) === 1;
+      const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
+      const answer = await this.runner.release(request, { name: "release", keys: allKeys, args, send });
+      return judgeRelease(this.runner.clock, answer, receipt);
     } catch (thrown) {
-      const failure = classifyForTransport(transport, thrown);
-      if (failure.situation === "rate-limited") throw new FailureError(failure);
-      return false;
+      if (receipt || needsRecord(request)) throw thrown;
+      if (!lacksPermission(thrown) && !isSlotMoving(thrown)) throw thrown;
+
+      // An ACL may forbid the record, and a moving slot may lack it. Without it, a lost lock cannot be explained.
+      const { outcome } = await this.runner.run(send, "release", [keys.lock], args);
+      if (outcome !== "freed") throw thrown;
+      return outcome;
     }
   }
 
@@ -216,13 +206,9 @@ export class BackendStore implements LockStore {
   }
 }
 
-/** Whether a release has more to do than `deleteIf` can. */
-function needsScript({ claim, purpose, sendWithResult }: ReleaseRequest): boolean {
+/** A cleanup with fencing has to record its token as spent, and a result has its own fallbacks. */
+function needsRecord({ claim, purpose, sendWithResult }: ReleaseRequest): boolean {
   if (sendWithResult) return true;
-  if (purpose === "overdue cleanup") return true;
-
-  // A cleanup with fencing records its token as spent. Without fencing, `deleteIf` may be all that works, because the
-  // script also names the record, which an ACL may forbid and a moving slot may lack.
   return purpose === "cleanup" && claim.settings.fence;
 }
 

@@ -130,12 +130,6 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     assert.match(`${second?.error}`, /WRONGTYPE/);
   }
 
-  async function compareAndDelete(): Promise<void> {
-    await setKey();
-    assert.equal(await send(["DELEX", key, "IFEQ", "another value"]), 0);
-    assert.equal(await send(["DELEX", key, "IFEQ", "value"]), 1);
-  }
-
   async function publish(): Promise<void> {
     const channel = `${prefix}channel`;
     const messages: string[] = [];
@@ -173,7 +167,6 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     { name: "a script that runs by its hash reads the latest write", run: hashOnPrimary },
     { name: "a key-locked script can RENAME a key, which keeps its TTL", run: rename },
     { name: "each command of a pipeline has its own result or error", run: pipeline },
-    { name: "DELEX compares and deletes", run: compareAndDelete },
     { name: "a key-locked script can PUBLISH", run: publish },
     { name: "the SCAN script runs without keys", run: scan },
     ...SCRIPTS.map(({ name, script, expected }) => ({ name, run: () => checkScript(script, expected) })),

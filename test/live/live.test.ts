@@ -21,7 +21,7 @@ test("it states its cost, tests each client and each assumption, and removes onl
 });
 
 test("it reports the assumptions that are false, although the suite passes with its fallbacks", async () => {
-  const { redis, variables } = await startEmulator({ keyLocking: "refuse", delex: false });
+  const { redis, variables } = await startEmulator({ keyLocking: "refuse" });
   const { code, output } = await runLive(variables, FEW);
 
   expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
@@ -29,7 +29,6 @@ test("it reports the assumptions that are false, although the suite passes with 
     "a script keeps that flag with its hash",
     "a script that runs by its hash reads the latest write",
     "a key-locked script can RENAME a key, which keeps its TTL",
-    "DELEX compares and deletes",
     "a key-locked script can PUBLISH",
   ]);
   expect(code).toBe(1);

@@ -1,5 +1,5 @@
 // The requests that the store of a single backend chooses for a forced release, a steal and a cleanup.
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, type Lease, type Transport } from "../../src/index.ts";
 import { quorum } from "../../src/quorum.ts";
@@ -94,7 +94,6 @@ test("a steal takes the lock from a holder that arrived after its query", async 
 describe("the cleanup of a request that was in flight when the wait ended", () => {
   test("takes two requests with fencing", async () => {
     const { clock, locks, rival, network } = createTimedLocks();
-    network.deleteIf = vi.fn(async () => 0);
     await rival.acquire("x");
     network.treat = ({ nth }) => ({ responseDelay: nth === 1 ? 0 : 2000 });
 
@@ -102,20 +101,21 @@ describe("the cleanup of a request that was in flight when the wait ended", () =
     await clock.advance(10_000);
 
     expect(network.sent("release")).toBe(2);
-    expect(network.deleteIf).not.toHaveBeenCalled();
   });
 
-  test("only needs the lock's key without fencing", async () => {
-    const { clock, locks, network } = createTimedLocks(undefined, { fence: false });
-    network.deleteIf = vi.fn(async () => 1);
-    network.treat = () => LOST_REPLY;
+  test.for([true, false])("only goes without a forbidden record if it has no fencing: %s", async (fence) => {
+    const { clock, locks, network, rival } = createTimedLocks(undefined, { fence });
+    const forbidden = { refuses: new Error("NOPERM No permissions to access a key") };
+    network.treat = ({ command, keys }) => {
+      if (command !== "release") return LOST_REPLY;
+      return keys.length > 1 ? forbidden : undefined;
+    };
     const controller = new AbortController();
     clock.timer(100, () => controller.abort());
 
     await clock.runUntilSettled(outcome(locks.acquire("x", { signal: controller.signal })));
     await clock.advance(10_000);
 
-    expect(network.deleteIf).toHaveBeenCalledOnce();
-    expect(network.sent("release")).toBe(0);
+    expect(await rival.query("x")).toMatchObject({ held: fence });
   });
 });

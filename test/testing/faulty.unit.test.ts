@@ -170,11 +170,6 @@ test("faulty() covers every node of a cluster, and works with a class-based adap
   expect(names).toEqual(["x"]);
 });
 
-test("a release is always a single request, even if the adapter has deleteIf", async () => {
-  const network = faulty({ ...memory(), deleteIf: () => expect.unreachable() });
-  expect(await (await createLocks(network).acquire("x")).release()).toBe(true);
-});
-
 test.each([
   ["explode", undefined, "next() expects one of fail, hang, loseReply"],
   ["fail", { on: "renew" }, "must be one of acquire, extend, release, force, query, list"],

@@ -74,7 +74,7 @@ test("a cleanup that keeps failing retries for one TTL, with 10 to 25 requests",
     };
     const cleanUps: Promise<unknown>[] = [];
     const waitUntil = (cleanUp: Promise<unknown>) => void cleanUps.push(cleanUp);
-    const locks = createLocks({ set: fails, eval: fails, deleteIf: fails }, { clock, wait: 0, ttl, waitUntil });
+    const locks = createLocks({ set: fails, eval: fails }, { clock, wait: 0, ttl, waitUntil });
     await expect(clock.runUntilSettled(locks.acquire("n"))).rejects.toMatchObject({ code: "BACKEND" });
     await clock.runUntilSettled(Promise.all(cleanUps));
     expect(count).toBeGreaterThan(10);
@@ -126,17 +126,14 @@ function createWorkerInOutage(limit: number) {
   };
 }
 
-test.each([
-  { fence: true, requests: 20 },
-  { fence: false, requests: 40 },
-])("a cleanup with fence: $fence sends about $requests requests in an outage", async ({ fence, requests }) => {
+test.each([true, false])("a cleanup with fence: %s sends about 20 requests in an outage", async (fence) => {
   const { clock, backend, waitUntil, background, sent } = createWorkerInOutage(Infinity);
   const locks = createLocks(backend, { clock, wait: 0, fence, waitUntil });
 
   await clock.runUntilSettled(outcome(locks.acquire("n")));
   await clock.runUntilSettled(Promise.all(background));
 
-  expect(Math.abs(sent() - requests)).toBeLessThan(requests / 4);
+  expect(Math.abs(sent() - 20)).toBeLessThan(5);
 });
 
 test("the cleanups of several failed waits end quietly at the subrequest limit", async () => {

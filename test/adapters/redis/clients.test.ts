@@ -136,6 +136,19 @@ test("list() works if the user's key patterns do not match the bare prefix", asy
   expect(await locks.request("orders:1", () => listLockNames(locks))).toEqual(["orders:1"]);
 });
 
+test("a user who may only touch the lock's key releases it, and gets that refusal for a lost one", async () => {
+  const server = await startRedis();
+  onTestFinished(server.stop);
+  await sendOnce(server.url, "ACL", "SETUSER", "app", "on", ">secret", "+@all", "&*", "~lock:*");
+  const locks = locksAt(`redis://app:secret@${server.host}:${server.port}`, "lock:").withOptions({ fence: false });
+  const [held, lost] = [await locks.acquire("held"), await locks.acquire("lost")];
+  await sendOnce(server.url, "DEL", "lock:lost");
+
+  expect(await held.release()).toBe(true);
+  expect((await failsWith("BACKEND", lost.release())).message).toContain("NOPERM");
+  expect(await sendOnce(server.url, "DBSIZE")).toBe("0");
+});
+
 test("list() works on a single connection to each node of a Cluster", async () => {
   const prefix = `${inject("redisPrefix")}list-keys:`;
   const nodes = inject("clusterNodes").map(({ host, port }) => locksAt(`redis://${host}:${port}`, prefix));

@@ -30,8 +30,7 @@ for (const name of VERSIONS) {
   const server = await spawnRedis(binary);
   describe(name, () => {
     describe("over TCP", () => testConformance(CLIENTS["ioredis 6"], { withFair: true }, server.url));
-    describe("over REST", () =>
-      testConformance(overRest(REST_CLIENTS.REST, { delex: false, keyLocking: "refuse" }), {}, server.url));
+    describe("over REST", () => testConformance(overRest(REST_CLIENTS.REST, { keyLocking: "refuse" }), {}, server.url));
     test("its error messages are recognized", () => understands(binary));
     afterAll(() => server.stop());
   });

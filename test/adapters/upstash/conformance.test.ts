@@ -13,9 +13,9 @@ for (const [name, speak] of Object.entries(REST_CLIENTS))
     testConformance(overRest(speak), { concurrency, suite: name === "REST" ? undefined : conformance }),
   );
 
-// Other servers for the same protocol may lack DELEX and the flag that lets scripts run concurrently.
-describe("REST, emulator without DELEX or script flags", () =>
-  testConformance(overRest(REST_CLIENTS.REST, { delex: false, keyLocking: "refuse" }), {
+// Other servers for the same protocol may lack the flag that lets scripts run concurrently.
+describe("REST, emulator without script flags", () =>
+  testConformance(overRest(REST_CLIENTS.REST, { keyLocking: "refuse" }), {
     concurrency,
     only: /^(port|locks|basics|release|replays|keys):/,
   }));

@@ -183,18 +183,17 @@ describe("after NOSCRIPT", () => {
       expect(takeNames(stub)).toEqual(["EVALSHA", "EVAL", "EVALSHA", "EVAL", "EVAL", "EVAL"]);
     }));
 
-  test.for(["script", "deleteIf"])("the source is not sent if the token has been released by %s", (kind) =>
+  test("the source is not sent if the token has been released", () =>
     withRestStub(async (stub) => {
       await load(stub);
       respondToHashes(stub, async () => {
-        await (kind === "script" ? run(stub, RELEASE) : stub.transport.deleteIf?.("key", "token"));
+        await run(stub, RELEASE);
         return noScript();
       });
 
       expect(classifyRedis(await rejection(run(stub)))).toMatchObject({ situation: "overtaken", refused: true });
       expect(stub.requests).toHaveLength(2);
-    }),
-  );
+    }));
 });
 
 describe("after any other response to a hash", () => {

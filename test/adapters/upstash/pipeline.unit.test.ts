@@ -33,7 +33,7 @@ const sizesOf = ({ requests }: RestStub) => requests.map(({ commands }) => comma
 const failuresOf = async (calls: Promise<unknown>[]) => (await Promise.all(calls.map(rejection))).map(classifyRedis);
 
 function releaseBoth(transport: Transport): Promise<unknown[]> {
-  return Promise.all([transport.eval(RELEASE, ["a"], ["token-a"]), transport.deleteIf?.("b", "token-b")]);
+  return Promise.all([transport.eval(RELEASE, ["a"], ["token-a"]), transport.eval(RELEASE, ["b"], ["token-b"])]);
 }
 
 describe("what shares a request", () => {
@@ -357,7 +357,7 @@ describe("a refused pipeline", () => {
       stub.respond = async ({ isPipeline }) => {
         if (!isPipeline) return undefined;
         await stub.transport.eval(RELEASE, ["a"], ["token-a"]);
-        await stub.transport.deleteIf?.("b", "token-b");
+        await stub.transport.eval(RELEASE, ["b"], ["token-b"]);
         return errorResponse(status, TOO_LARGE);
       };
       const calls = [acquire(stub.transport, "a"), stub.transport.set("b", "token-b", { nx: true, px: 1000 })];

@@ -17,8 +17,8 @@ let older: RestFixture;
 beforeAll(async () => {
   const redisUrl = inject("redisUrl");
   rest = await restFixture(prefix, { redisUrl, token });
-  stock = await restFixture(prefix, { redisUrl, keyLocking: "refuse", delex: false });
-  older = await restFixture(prefix, { redisUrl, keyLocking: "refuse as 6.2", delex: false });
+  stock = await restFixture(prefix, { redisUrl, keyLocking: "refuse" });
+  older = await restFixture(prefix, { redisUrl, keyLocking: "refuse as 6.2" });
 });
 afterEach(() => vi.unstubAllGlobals());
 afterAll(() => Promise.all([rest, stock, older].map((each) => each.close())));
@@ -161,20 +161,15 @@ test.each([true, false])("scripts request key locking (fence: %s)", async (fence
 test.each([
   ["Redis 7", () => stock],
   ["Redis 6.2", () => older],
-])("tries the flag and DELEX only once if the server does not support them: %s", async (_, behind) => {
+])("tries the flag only once if the server does not support it: %s", async (_, behind) => {
   const stock = behind();
   const locks = createLocks(stock.transport(), { prefix });
   const lock = stock.fresh();
-  const transport = stock.transport();
-  for (let round = 0; round < 3; round++) {
-    await locks.request(lock.name, () => {});
-    await transport.deleteIf?.(prefix + lock.name, "token").catch(() => {});
-  }
+  for (let round = 0; round < 3; round++) await locks.request(lock.name, () => {});
   const commands = stock.server.requests.map(({ command }) => command);
   expect(commands.filter(([, script]) => script?.startsWith(FLAG))).toHaveLength(1);
-  expect(commands.filter(([name]) => name === "DELEX")).toHaveLength(1);
-  // Each round is an acquire and a release, and a `deleteIf` that is not sent again once it has been refused.
-  expect(commands).toHaveLength(3 * 2 + 2);
+  // Each round is an acquire and a release.
+  expect(commands).toHaveLength(3 * 2 + 1);
   await stock.expectNothingLeft(lock);
   for (const fence of [true, false]) await lifeOf(stock, fence);
 });

@@ -27,11 +27,6 @@ function gateway({ delay = 0, rateLimited, timeout }: GatewayOptions) {
       data.set(first, second, Number(rest.at(-1)));
       return "OK";
     }
-    if (name === "DELEX") {
-      if (data.get(first) !== rest[0]) return 0;
-      data.delete(first);
-      return 1;
-    }
 
     const script = first.replace("#!lua flags=allow-key-locking", "");
     return portOf(script)?.(data, rest.slice(0, Number(second)) as [string, string], rest.slice(Number(second)));

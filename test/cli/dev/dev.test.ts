@@ -252,17 +252,6 @@ describe.each(MODES)("$mode", ({ flags }) => {
     expect(identity.found).toMatch(flags.length > 0 ? /holdfast dev.* Redis/ : /holdfast dev.* memory/);
     expect(others.map(({ status }: { status: string }) => status)).toEqual(["ok", "ok", "ok", "ok"]);
   });
-
-  test.each(["fetch", "upstash(client)"] as const)("deleteIf through %s deletes a matching key", async (client) => {
-    const key = PREFIX + fresh();
-    const transport = DEV_CLIENTS[client](await startDev(flags));
-    const set = () => transport.set(key, "value", { nx: true, px: 60_000 });
-    await set();
-
-    expect(await transport.deleteIf?.(key, "other")).toBe(0);
-    expect(await transport.deleteIf?.(key, "value")).toBe(1);
-    expect(await set()).toBe("OK");
-  });
 });
 
 test("in memory, an application that bundles the sources of this version works", async () => {

@@ -120,9 +120,9 @@ describe.each(["in memory", "with --redis"])("%s", (mode) => {
     for (const options of [{}, { fair: true }, { limit: 2 }])
       await locks.request("a", options, (lease) => lease.extend());
 
-    const word = fc.oneof(fc.string(), fc.integer(), fc.constantFrom("NX", "PX", "IFEQ", "NaN", "Infinity", "1e99"));
+    const word = fc.oneof(fc.string(), fc.integer(), fc.constantFrom("NX", "PX", "NaN", "Infinity", "1e99"));
     const start = fc.oneof(
-      fc.tuple(fc.constantFrom("SET", "DELEX", "EVAL", "PING")),
+      fc.tuple(fc.constantFrom("SET", "EVAL", "PING")),
       fc.tuple(fc.constant("EVAL"), fc.constantFrom(...scripts), fc.nat(4)),
     );
     const command = fc.tuple(start, fc.array(word, { maxLength: 12 })).map((parts) => parts.flat());
@@ -142,7 +142,6 @@ test("in memory, other commands are rejected with the advice to add --redis", as
   await expect(client.get("key")).rejects.toThrow(advice);
   await expect(client.set("key", "value")).rejects.toThrow(advice);
   await expect(client.multi().incr("key").exec()).rejects.toThrow(advice);
-  expect(await postTo(url, '["DELEX", "key"]')).toEqual(refusal(400, advice));
   expect(await postTo(url, "", { path: "/flushall" })).toEqual(refusal(400, advice));
 });
 

@@ -161,10 +161,10 @@ describe("close leaves no timer", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("of a cleanup that is between deleteIf and its script", async () => {
+  test("of a cleanup that gets no response", async () => {
     const hang = () => new Promise<never>(() => {});
     const clock = virtualClock();
-    const locks = createLocks({ set: hang, eval: hang, deleteIf: hang }, { clock, commandTimeout: "1s" });
+    const locks = createLocks({ set: hang, eval: hang }, { clock, commandTimeout: "1s" });
     const waiting = rejection(locks.acquire("x", { ttl: "10m", wait: "1s" }));
     await clock.advance(500);
 

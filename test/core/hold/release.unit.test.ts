@@ -1,12 +1,12 @@
 // `release` frees a lock only for its holder, and says whether it did. See failed-release.unit.test.ts for outages.
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { type MemoryEntry, type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
 import { RECORD_PREFIX } from "../../../src/protocol/keys.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { rejection } from "../../support/outcome.ts";
+import { failsWith, rejection } from "../../support/outcome.ts";
 import { CALLBACK_CALLS } from "../../support/virtual/callbacks.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { treatFirst } from "../../support/virtual/inspect.ts";
@@ -334,20 +334,6 @@ describe("if the backend refuses the receipt's key", () => {
     expect(await clock.runUntilSettled(lease.release())).toBe(true);
   });
 
-  test("the release uses deleteIf, which it otherwise does not", async () => {
-    const { clock, network } = virtualLocks();
-    const deleteIf = vi.fn(async () => 1);
-    const locks = createLocks({ ...network, deleteIf }, { clock });
-    await locks.request("x", () => {});
-    expect(deleteIf).not.toHaveBeenCalled();
-
-    const lease = await locks.acquire("x");
-    network.treat = () => ({ refuses: new Error("NOPERM No permissions to access a key") });
-
-    expect(await lease.release()).toBe(true);
-    expect(deleteIf).toHaveBeenCalledOnce();
-  });
-
   test("a single-flight result is still stored", async () => {
     const { locks, rival, network } = virtualLocks();
     network.treat = (call) => (hasReceipt(call) ? { refuses: new Error("NOPERM no access") } : undefined);
@@ -356,6 +342,52 @@ describe("if the backend refuses the receipt's key", () => {
 
     expect(await singleFlight(rival, "x", { keep: "1m" }, () => "second")).toBe("first");
   });
+});
+
+describe.each(["NOPERM", "TRYAGAIN"])("if the backend refuses every key but the lock's with %s", (message) => {
+  const refuseOtherKeys = ({ keys }: Call) => (keys.length > 1 ? { refuses: new Error(message) } : undefined);
+
+  test.each(KINDS.slice(0, 3))("the lock is still released: %j", async (options) => {
+    const { locks, network, rival } = virtualLocks();
+    const lease = await locks.acquire("x", options);
+    network.treat = refuseOtherKeys;
+
+    expect(await lease.release()).toBe(true);
+    expect(await rival.query("x")).toMatchObject({ held: "minHold" in options });
+  });
+
+  test("a lost lock does not pass for a released one", async () => {
+    const { clock, locks, network, rival } = virtualLocks();
+    const lease = await locks.acquire("x");
+    await evict(rival, lease);
+    network.treat = refuseOtherKeys;
+
+    const error = await clock.runUntilSettled(failsWith("BACKEND", lease.release()));
+
+    expect(error.message).toContain(message);
+  });
+
+  test("a release that has a result to store does not go without it", async () => {
+    const { clock, locks, network } = virtualLocks();
+    function compute(): void {
+      network.treat = refuseOtherKeys;
+    }
+
+    await clock.runUntilSettled(singleFlight(locks, "x", { keep: "1m" }, compute));
+    await clock.advance("1m");
+
+    expect(network.calls.filter(({ keys }) => keys.length === 1)).toEqual([]);
+  });
+});
+
+test("a release that fails for another reason does not leave out the record", async () => {
+  const { clock, locks, network } = virtualLocks();
+  const lease = await locks.acquire("x");
+  network.treat = () => ({ refuses: new Error("READONLY You can't write against a read only replica") });
+
+  await clock.runUntilSettled(failsWith("BACKEND", lease.release()));
+
+  expect(network.calls.filter(({ keys }) => keys.length === 1)).toEqual([]);
 });
 
 test("a release reports a loss although an ACL forbids the wait queue", async () => {

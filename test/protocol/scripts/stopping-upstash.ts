@@ -98,8 +98,6 @@ export class StoppingUpstash {
   async #respond([command = "", ...args]: string[], suffix: string): Promise<Response> {
     if (this.stops.length > 0 && this.failsAfterStop) return [401, { error: "Unauthorized" }];
     if (command === "EVALSHA") return [400, { error: "NOSCRIPT No matching script. Please use EVAL." }];
-    // DELEX is a single write, so the release script is the more interesting path.
-    if (command === "DELEX") return [400, { error: "ERR unknown command 'DELEX'" }];
     if (command === "MGET") return [200, { result: await this.#redis.mget(args.map((key) => key + suffix)) }];
     if (command === "SET") return [200, { result: await this.#redis.call("SET", args[0] + suffix, ...args.slice(1)) }];
 

@@ -43,9 +43,8 @@ export function edgeFixture(): EdgeFixture {
   return fixture;
 }
 
-/** Whether a command is a release: `DELEX`, or the equivalent script. */
 export function isRelease([command, script = ""]: string[]): boolean {
-  return command === "DELEX" || (command === "EVAL" && script.includes("unrecorded"));
+  return command === "EVAL" && script.includes("unrecorded");
 }
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));

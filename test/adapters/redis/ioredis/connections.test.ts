@@ -8,7 +8,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type Locks } from "../../../../src/index.ts";
-import { DELETE_IF } from "../../../../src/protocol/delete-if.ts";
+import { RELEASE } from "../../../../src/protocol/lock-scripts.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { RESPOND_WITH_BUSY, sendOnce } from "../../../support/redis/resp.ts";
@@ -228,7 +228,7 @@ test("a request that waits for ioredis 5 to restore its database is not sent aft
   await once(redis, "connecting");
   const acquired = transport.set("lock:free", "token", { nx: true, px: 60_000 }).catch(() => {});
   await once(redis, "ready");
-  await Promise.all([acquired, transport.eval(DELETE_IF, ["lock:free"], ["token"])]);
+  await Promise.all([acquired, transport.eval(RELEASE, ["lock:free"], ["token", "0", "", ""])]);
 
   expect(await redis.exists("lock:free")).toBe(0);
 });

@@ -11,7 +11,7 @@ export interface Tracked {
  * A call that times out stops waiting for its request, which continues until the adapter's own timeout. A test that
  * checks for leaks must wait for that request to end.
  */
-export function tracked({ set, eval: run, deleteIf, nodes }: Transport): Tracked {
+export function tracked({ set, eval: run, nodes }: Transport): Tracked {
   const sent = new Set<Promise<unknown>>();
   function track<Args extends unknown[]>(call: (...args: Args) => Promise<unknown>) {
     return (...args: Args): Promise<unknown> => {
@@ -23,7 +23,6 @@ export function tracked({ set, eval: run, deleteIf, nodes }: Transport): Tracked
     };
   }
   const transport: Transport = { set: track(set), eval: track(run) };
-  if (deleteIf) transport.deleteIf = track(deleteIf);
   if (nodes) transport.nodes = nodes;
   return {
     transport,

@@ -115,9 +115,8 @@ export class Client {
       set: (key, value, { px }) => send(["SET", key, value, "NX", "PX", String(px)]),
       eval: (script, keys, args) => send(["EVAL", script, String(keys.length), ...keys, ...args]),
     };
-    const deleteIf: Transport["deleteIf"] = (key, value) => send(["DELEX", key, "IFEQ", value]);
     const { wire, listens, shares, connection, pipelines, readsMany } = this.plan;
-    const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
+    const port = wire === "hashed" ? command(send) : plain;
     const { channels } = this.#world;
     return {
       ...port,

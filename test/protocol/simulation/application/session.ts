@@ -60,7 +60,7 @@ export class Session {
   releaseLimit(): number {
     const left = this.holding.lease.held ? this.holding.lease.remaining() : 0;
     const wall = this.world.longest;
-    return (this.client.plan.wire === "deletes" ? 2 : 1) * (left + this.queue() + this.limit + wall);
+    return left + this.queue() + this.limit + wall;
   }
 
   /** Checks that the reported reason for a loss really occurred. A network fault alone must not be reported as one. */

@@ -27,7 +27,7 @@ export function checkExecution(witness: Witness, execution: Execution): void {
   if (kind === "list-acquire" && Array.isArray(reply) && reply[0] === "busy") witness.busy.add(labelOf(token));
   checkKeys(witness, execution, facts);
   if (kind === "force" && before && after && after.value !== before.value) witness.evict(before.value, "force");
-  const gives = ["release", "delete-if", "queue-release"].includes(kind);
+  const gives = ["release", "queue-release"].includes(kind);
   if (gives && before?.value === token && facts.shared) facts.evicted ??= "a shared lease";
   const given = newHolder(before?.value, after?.value);
   const holder = given?.replace("?", "");
@@ -79,11 +79,9 @@ function note(
   else
     facts.ranOut ||=
       kind === "force" ? outcome === "gone" : kind === "acquire" && /^(busy|relayed)$/.test(`${outcome}`);
-  if (!["release", "delete-if", "queue-release"].includes(kind)) return;
-  if (kind !== "delete-if" || outcome === 1) {
-    // A release with `fence: false` writes no record, so it cannot make up for one that Redis has lost.
-    facts.lossesThen = more[1] === "" && !recordBefore?.includes(facts.id) ? -1 : server.losses;
-    // A release does not move the grant's entry in the record.
-    facts.releasedAt ??= recordBefore?.includes(facts.id) ? (facts.recordedAt ?? now) : now;
-  }
+  if (!["release", "queue-release"].includes(kind)) return;
+  // A release with `fence: false` writes no record, so it cannot make up for one that Redis has lost.
+  facts.lossesThen = more[1] === "" && !recordBefore?.includes(facts.id) ? -1 : server.losses;
+  // A release does not move the grant's entry in the record.
+  facts.releasedAt ??= recordBefore?.includes(facts.id) ? (facts.recordedAt ?? now) : now;
 }

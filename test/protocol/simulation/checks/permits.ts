@@ -20,9 +20,7 @@ export function checkOthers(
     if (other !== token) {
       if (now !== end) witness.fail("keyOwnership", `${kind} of ${label} changed the permit of ${labelOf(other)}`);
     } else if (before.value?.[0] === "?") continue;
-    else if (
-      now === undefined ? !/^(release|queue-release|shared-release|delete-if)$/.test(kind) : now < end && end % 1 === 0
-    )
+    else if (now === undefined ? !/^(release|queue-release|shared-release)$/.test(kind) : now < end && end % 1 === 0)
       witness.fail("keyOwnership", `${kind} of ${label} shortened its TTL`);
   }
 }

@@ -7,7 +7,7 @@ import type { Holding } from "./facts.ts";
 import { namesOf } from "./holdings.ts";
 import type { Witness } from "./witness.ts";
 
-const RELEASES = ["release", "delete-if", "queue-release", "shared-release", "quorum-release"];
+const RELEASES = ["release", "queue-release", "shared-release", "quorum-release"];
 const NO_LOCK: unknown[] = [0, "gone", "forced", "unrecorded"];
 
 /** A release that takes this many milliseconds may have outlived its receipt. */

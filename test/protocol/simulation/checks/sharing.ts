@@ -76,7 +76,7 @@ export class Companies {
     if (fresh.length) this.#granted(execution, facts, before, after, fresh);
     const others = fresh.filter((each) => each !== token).length;
     if (others) witness.count(`${kind}: let ${others > 1 ? "several" : "one"} in`);
-    if (/^(release|queue-release|shared-release|delete-if)$/.test(kind) && (kind !== "delete-if" || outcome === 1)) {
+    if (/^(release|queue-release|shared-release)$/.test(kind)) {
       facts.releasedAt ??= server.clock();
       facts.lossesThen = server.losses;
     }

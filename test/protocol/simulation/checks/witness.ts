@@ -86,7 +86,7 @@ export class Witness {
     if (message.kind === "quorum-release") this.election?.given(message, facts);
     // The request may reach one server late, after the others have replied that the lock is free.
     if (message.kind === "force" && this.election) facts.byForce = true;
-    if (["release", "delete-if", "quorum-release", "queue-release", "shared-release"].includes(message.kind))
+    if (["release", "quorum-release", "queue-release", "shared-release"].includes(message.kind))
       facts.releaseSent = true;
   }
 

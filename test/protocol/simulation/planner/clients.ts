@@ -24,7 +24,7 @@ export function planClient(setting: Setting): ClientPlan {
   }
   return {
     id,
-    wire: random.pick(["plain", "hashed", "deletes"]),
+    wire: random.pick(["plain", "hashed", "plain"]),
     readsMany: randomOf(seed, "whether it reads many", id).chance(0.75),
     clock: {
       start: random.between(0, 1e6),

@@ -84,7 +84,6 @@ const OF_ONE_SERVER = names(`
   extend: held | gone | forced | busy
   verify: held | gone | forced | busy
   release: freed | freed, and kept | freed, already kept | gone | gone, no record | gone, record full | forced | unrecorded
-  delete-if: 1 | 0
   query: held | kept | free
   call: a grant with no time left was released | a late grant was used
   late renewal: extended a lease | arrived after the lease was lost

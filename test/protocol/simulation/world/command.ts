@@ -4,7 +4,7 @@ import { nameOf, type ScriptName } from "../../../support/lua/js-scripts.ts";
 
 /** A parsed Redis command, independent of how it was encoded. */
 export interface Meaning {
-  kind: ScriptName | "set" | "get-many" | "delete-if" | "verify" | "quorum-verify" | "quorum-raise";
+  kind: ScriptName | "set" | "get-many" | "verify" | "quorum-verify" | "quorum-raise";
   /** The lock key and the record key. Both are empty for a scan. */
   lock: string;
   record: string;
@@ -32,8 +32,6 @@ export const recordOf = (lock: string): string => `fence.7t5:${lock}`;
 export function meaningOf([name, first = "", second = "", ...rest]: readonly string[]): Meaning {
   if (name === "SET")
     return { kind: "set", lock: first, record: recordOf(first), token: second, more: [rest[2] ?? ""], keys: [first] };
-  if (name === "DELEX")
-    return { kind: "delete-if", lock: first, record: recordOf(first), token: rest[0] ?? "", more: [], keys: [first] };
   if (name === "MGET") {
     const keys = [first, second, ...rest].filter(Boolean);
     return { kind: "get-many", lock: first, record: recordOf(first), token: "", more: [], keys };

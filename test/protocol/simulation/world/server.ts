@@ -102,11 +102,6 @@ export class Server {
       return "OK";
     }
     if (name === "MGET") return args.map((key) => data.get(key) ?? null);
-    if (name === "DELEX") {
-      if (data.get(first) !== args[2]) return 0;
-      data.delete(first);
-      return 1;
-    }
     const script = nameOf(first);
     if (!script) throw new Error(`ERR unknown command ${name}`);
     if (name === "EVAL") this.#known.add(script);
