@@ -128,6 +128,16 @@ test("a Supabase function can import holdfast without the project's node_modules
   expect(await responseOf(functionFolder, variables)).toBe("200 Synced\n");
 });
 
+test("a Supabase function can import cron.ts once it maps croner", async () => {
+  const folder = createProject();
+  copySources(join(folder, "_shared/holdfast"));
+  const { croner } = CONFIG.imports;
+  writeFileSync(join(folder, "deno.json"), JSON.stringify({ imports: { croner } }));
+  writeFileSync(join(folder, "index.ts"), 'import { isOverdue } from "./_shared/holdfast/src/cron.ts"; console.log(isOverdue.name);');
+
+  expect(await installAndRun(folder, "run index.ts")).toContain("isOverdue");
+});
+
 test("the server does not start without a prefix", async () => {
   await expect(installAndRun(createImportMapProject(), "run --allow-env main.ts")).rejects.toThrow("LOCK_PREFIX");
 });

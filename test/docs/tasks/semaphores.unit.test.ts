@@ -34,6 +34,20 @@ describe.each([
     expect(app.states.slice(1)).toEqual(programs.slice(1).map(() => "ended"));
     expect(work.mostAtOnce).toBe(atOnce);
   });
+
+  test("with two limits, a burst of one customer delays no other, and both limits hold", async () => {
+    const app = new SimulatedApp({ wakeups });
+    const work = service(app, { ms: 10_000 });
+    const exportFor = (shop: number) =>
+      app.run(sample("ownLimit").replaceAll("42", `${shop}`), { sendReport: work.call }, 10);
+
+    for (const shop of [...Array(20).fill(1), 2, 3, 4]) await exportFor(shop);
+    expect(work.calls).toMatchObject([1, 1, 2, 3, 4].map((shop) => ({ shop })));
+
+    for (const shop of [5, 6, 7]) await exportFor(shop);
+    await app.clock.advance(5 * MINUTE);
+    expect([work.calls.length, work.mostAtOnce]).toEqual([26, 5]);
+  });
 });
 
 test("the rate limit holds in every minute across all callers", async () => {

@@ -9,7 +9,7 @@ const fetchRates = (_currency, { signal }) => callTest("work", { signal });
 
 async function handleRequest(request, ctx) {
   const currency = "EUR";
-  if (!request.url.endsWith("/seed")) return new Response(await getRates(currency, createOwnLocks(), ctx));
+  if (!request.url.endsWith("/seed")) return new Response(await getRates(currency, locks, ctx));
 
   const stale = { rates: "old", time: Date.now() - 120_000 };
   await singleFlight(locks, ${/`rates:.*`/.exec(staleSample)?.[0]}, { keep: "1h" }, () => stale);

@@ -43,7 +43,6 @@ const env = {
   },
 };
 
-const createOwnLocks = () => createLocks(createAdapter());
 const locks = createLocks(createAdapter(), { waitUntil });
 const getLocks = () => locks;
 
