@@ -12,6 +12,7 @@ import { DAY } from "../core/duration.ts";
 import { emitFailure } from "../core/failed-event.ts";
 import { runAndRelease } from "../core/hold/callback.ts";
 import { Hold } from "../core/hold/hold.ts";
+import type { ReleaseTerms } from "../core/hold/release.ts";
 import { keepAlive } from "../core/keep-alive.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
@@ -314,9 +315,9 @@ export class ScheduledRun {
     return stored?.result === text;
   }
 
-  async #storeFinish(hold: Hold): Promise<void> {
+  async #storeFinish(hold: Hold): Promise<ReleaseTerms> {
     // The job has released its lease or handed it over.
-    if (hold.hasEnded) return;
+    if (hold.hasEnded) return {};
 
     const fence = hold.first.fence as number;
     const start = this.#starts.get(fence) as Start;
@@ -327,9 +328,9 @@ export class ScheduledRun {
     };
 
     // A job may return early when its signal aborts.
-    const storage = await this.#results.storeByRelease(hold.first, () => (hold.signal().aborted ? undefined : finish));
-    // Otherwise, the start already prevents a repeat.
-    hold.first.needsTimelyRelease = this.#occasion.repeatable && storage !== "done";
+    const terms = await this.#results.storeByRelease(hold.first, () => (hold.signal().aborted ? undefined : finish));
+    // Unless the job is repeatable, its start already prevents a repeat.
+    return { ...terms, needsTimelyRelease: this.#occasion.repeatable && terms.needsTimelyRelease };
   }
 
   #encodeHistoryWith({ run, next, repeats }: Start): string {

@@ -5,6 +5,7 @@ import type { Failure } from "../backend/failures.ts";
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
 import type { Context } from "../core/context.ts";
 import type { HeldLock } from "../core/hold/held-lock.ts";
+import type { ReleaseTerms } from "../core/hold/release.ts";
 
 export interface ResultStore {
   /** Whether the script that grants the lock also reads the result, so that a grant rules out an acceptable one. */
@@ -21,18 +22,11 @@ export interface ResultStore {
    */
   store(claim: Claim, result: ResultToStore, send: SendRequest): Promise<boolean>;
   /**
-   * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it. Never
-   * rejects, but reports a failure as an event.
+   * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it on
+   * the returned terms. Never rejects, but reports a failure as an event.
    */
-  storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<Storage>;
+  storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ReleaseTerms>;
 }
-
-/**
- * - `done`: the result is stored, or there is none.
- * - `with release`: the release is going to store it.
- * - `failed`: the backend has not confirmed it.
- */
-export type Storage = "done" | "with release" | "failed";
 
 /** For the `refused` callback of a result. */
 export function reportRefusal({ store }: Context, lock: HeldLock, failure: Failure): void {

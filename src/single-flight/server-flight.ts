@@ -1,12 +1,13 @@
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
 import type { HeldLock } from "../core/hold/held-lock.ts";
+import type { ReleaseTerms } from "../core/hold/release.ts";
 import { flightKeysOf } from "../protocol/keys.ts";
 import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
 import { createFlightRunner } from "./flight-runner.ts";
 import { endWithoutLock, FlightWaiter } from "./flight-waiter.ts";
 import { releaseWithResult } from "./result-release.ts";
-import type { ResultStore, Storage } from "./result-store.ts";
+import type { ResultStore } from "./result-store.ts";
 
 /** The results on a single server, where an attempt reads and a release stores in the same script. */
 export class ServerFlight implements ResultStore {
@@ -40,12 +41,12 @@ export class ServerFlight implements ResultStore {
     return reply.outcome === "held";
   }
 
-  async storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<Storage> {
+  async storeByRelease(_lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ReleaseTerms> {
     // This is evaluated for each request, so that nothing is stored if the lease is lost during the release.
-    lock.sendWithResult = (command) => {
+    const sendWithResult: ReleaseTerms["sendWithResult"] = (command) => {
       const result = toStore();
       return result && releaseWithResult(createFlightRunner(this.#store.runner), command, result);
     };
-    return toStore() ? "with release" : "done";
+    return { sendWithResult, needsTimelyRelease: !!toStore() };
   }
 }

@@ -5,13 +5,14 @@ import { withErrorsIgnored } from "../ignore-errors.ts";
 import type { Hold } from "./hold.ts";
 import { createLease } from "./lease-handle.ts";
 import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts";
+import type { ReleaseTerms } from "./release.ts";
 import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
 
-/** Runs the callback, and then releases the lock. `onSuccess` runs in between, unless the callback has failed. */
+/** Runs the callback, and then releases the lock. `onSuccess` prepares that release, unless the callback has failed. */
 export async function runAndRelease<T>(
   hold: Hold,
   callback: (lease: Lease) => T | PromiseLike<T>,
-  onSuccess?: () => Promise<void>,
+  onSuccess?: () => Promise<ReleaseTerms>,
 ): Promise<T> {
   let result: T;
   try {
@@ -26,8 +27,8 @@ export async function runAndRelease<T>(
     throw restoreAbortReason(error, lossOf(hold.signal()));
   }
 
-  if (onSuccess) await onSuccess();
-  const loss = await hold.releaseQuietly();
+  const terms = onSuccess ? await onSuccess() : undefined;
+  const loss = await hold.releaseQuietly(terms);
   if (loss) throw lostErrorWithResult(loss, result);
   return result;
 }

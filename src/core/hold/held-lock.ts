@@ -11,7 +11,7 @@ import type { Settings } from "../settings.ts";
 import { Extensions } from "./extensions.ts";
 import type { LeaseEvent } from "./lease-event.ts";
 import { KEPT_AFTER_MAX_HOLD, lostError } from "./lost-error.ts";
-import { Release } from "./release.ts";
+import { Release, type ReleaseTerms } from "./release.ts";
 import { Renewal } from "./renewal.ts";
 import { RequestOrder } from "./request-order.ts";
 import type { Scope } from "./scope.ts";
@@ -71,10 +71,6 @@ export class HeldLock implements OwnLock {
   scope: Scope | undefined;
   /** Tells the lease of a new deadline, state or loss. */
   onChange: ((lock: HeldLock, previous: LockState) => void) | undefined;
-  /** Set if the release also stores a single-flight result. */
-  sendWithResult: ReleaseRequest["sendWithResult"];
-  /** Whether a release that arrives after the expiry is a loss, as when it has to store a result. */
-  needsTimelyRelease = false;
   #state: LockState = "unconfirmed";
   readonly #context: Context;
   readonly #address: string | undefined;
@@ -287,21 +283,21 @@ export class HeldLock implements OwnLock {
     return Math.max(0, Math.ceil(minHold - (this.#context.clock.monotonic() - this.#began)));
   }
 
-  toReleaseRequest(receipt: Receipt): ReleaseRequest {
-    const { claim, wasQueued, sendWithResult } = this;
+  toReleaseRequest(receipt: Receipt, { sendWithResult }: ReleaseTerms): ReleaseRequest {
+    const { claim, wasQueued } = this;
     const keepFor = () => this.keepFor();
     return { claim, purpose: "release", wasQueued, address: this.#address, receipt, keepFor, sendWithResult };
   }
 
-  /** Ends the lock, and returns its one release, which the caller has to run. */
-  endForRelease(): Release {
+  /** Ends the lock, and returns its one release, which the caller has to run. Only the first call's terms count. */
+  endForRelease(terms?: ReleaseTerms): Release {
     this.left();
     this.#changeTo("released");
 
     // Ending a lock runs the application's listeners, which may have started the release themselves.
     if (this.#release) return this.#release;
 
-    this.#release = new Release(this.#context, this);
+    this.#release = new Release(this.#context, this, terms);
     if (this.#isLossWithheld) this.#emitLoss(this.lossError());
     return this.#release;
   }
