@@ -1,14 +1,13 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { Pool } from "pg";
+import { Pool, type PoolClient } from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type DatabaseTransport, database, mysql2Options, pgOptions } from "../../../adapters/database.ts";
 import { createPool, type Pool as MysqlPool, type PoolOptions } from "../../support/drivers/mysql.ts";
 import { postgres3 } from "../../support/drivers/sql.ts";
 import { getWithConda } from "../../support/install/conda.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
-import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { expectBackendError } from "../../support/outcome.ts";
 import { startPostgresFrom } from "../../support/servers/postgres.ts";
 import { SHORT_SUITE } from "../../support/short-suite.ts";
@@ -23,9 +22,6 @@ const folder = mkdtempSync(join(tmpdir(), "holdfast-oldest-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 type Client = Pool | MysqlPool | ReturnType<typeof postgres3>;
-
-/** The `tx` of pg or postgres.js. */
-type Transaction = Partial<Record<"query" | "unsafe", (sql: string) => Promise<unknown>>>;
 
 function over(client: Client): { transport: DatabaseTransport; close(): Promise<void> } {
   return { transport: database(client), close: () => client.end() };
@@ -51,41 +47,24 @@ describe.each(SERVERS.PostgreSQL)("PostgreSQL %s", async (version) => {
     "postgres.js 3": () => postgres3(url, { max: 2, onnotice() {} }),
   };
 
-  describe.each(Object.entries(CLIENTS))("with %s", (name, open) => {
+  describe.each(Object.entries(CLIENTS))("with %s", (_, open) => {
     testConformanceOver(open);
     receivesMessages(
       () => over(open()),
       (...values) => admin.query("SELECT pg_notify($1, $2)", values),
     );
-
-    test("a guarded transaction commits, and rejects late statements and stale holders", async () => {
-      const [connection, db] = [over(open()), open()];
-      onTestFinished(() => db.end());
-      const lease = await locksOver(connection).acquire(name);
-      const write = (tx: Transaction) => (tx.unsafe ?? tx.query)!(`INSERT INTO notes VALUES ('${name}')`);
-      const ended = await connection.transport.transaction(db, lease, (tx) => write(tx).then(() => ({ tx })));
-      await expect(write(ended.tx)).rejects.toMatchObject({ code: "HF002" });
-      await admin.query("DELETE FROM holdfast.locks");
-      await expect(connection.transport.transaction(db, lease, write)).rejects.toMatchObject({ code: "LOST" });
-      expect((await admin.query("SELECT FROM notes WHERE client = $1", [name])).rowCount).toBe(1);
-    });
   });
 
-  test("a reset during a cursor rejects a guarded transaction of postgres.js 3", async () => {
-    const ROWS = "SELECT generate_series(1, 3)";
-    const { host, hostname, port } = new URL(url);
-    const proxy = await startTcpProxy(Number(port), hostname, (bytes) => {
-      if (bytes.includes(ROWS)) proxy.reset();
-    });
-    onTestFinished(proxy.close);
-    const db = postgres3(url.replace(host, `127.0.0.1:${proxy.port}`), { max: 1 });
-    onTestFinished(() => db.end({ timeout: 0 }));
-    const connection = over(CLIENTS.pg());
-    const lease = await locksOver(connection).acquire("cursor");
-
-    const call = connection.transport.transaction(db, lease, (tx) => tx.unsafe(ROWS).cursor(2, () => {}));
-
-    await expect(call).rejects.toMatchObject({ code: "ECONNRESET" });
+  test("a guarded transaction commits, and rejects late statements and stale holders", async () => {
+    const [connection, db] = [over(CLIENTS.pg()), CLIENTS.pg()];
+    onTestFinished(() => db.end());
+    const lease = await locksOver(connection).acquire("guarded");
+    const write = (tx: PoolClient) => tx.query("INSERT INTO notes VALUES ('pg')");
+    const ended = await connection.transport.transaction(db, lease, (tx) => write(tx).then(() => ({ tx })));
+    await expect(write(ended.tx)).rejects.toMatchObject({ code: "HF002" });
+    await admin.query("DELETE FROM holdfast.locks");
+    await expect(connection.transport.transaction(db, lease, write)).rejects.toMatchObject({ code: "LOST" });
+    expect((await admin.query("SELECT FROM notes")).rowCount).toBe(1);
   });
 
   describe("with Neon's driver", () => {

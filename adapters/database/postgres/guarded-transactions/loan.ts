@@ -15,7 +15,7 @@ const COMMIT = /* @__PURE__ */ createPattern("commit");
 const ROLLBACK = /* @__PURE__ */ createPattern("(?:rollback|abort)(?: work| transaction)?;?");
 
 export const isCommit = (text: string): boolean => COMMIT.test(text);
-export const isRollback = (text: string): boolean => ROLLBACK.test(text);
+const isRollback = (text: string): boolean => ROLLBACK.test(text);
 
 /**
  * One transaction's use of a pooled connection. When one branch of a Promise.all fails, the others continue, and their

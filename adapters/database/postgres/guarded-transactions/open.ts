@@ -6,7 +6,6 @@ import type { RunSql, TransactionBody } from "./body.ts";
 import { type Knex, recordRollbackError, withKnexTransaction } from "./knex.ts";
 import { type BoundKysely, toCompiledQuery, withKyselyConnection } from "./kysely.ts";
 import { type PgConnection, type PgPool, withPooledConnection } from "./pg.ts";
-import { confineToTransaction } from "./postgres-js.ts";
 import { type Prisma7, runInPrisma7 } from "./prisma-7.ts";
 import { type Prisma8, runInPrisma8 } from "./prisma-8.ts";
 
@@ -61,8 +60,21 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
   );
 }
 
+/**
+ * Version 3 keeps sending a transaction's statements after it has ended. If the connection has dropped, they run
+ * unguarded on the next one. The transactions of version 4 reject them, and differ by having `begin`.
+ */
+function refusePostgresJs3(tx: unknown): void {
+  const has = createMethodCheck(tx);
+  if (!has("savepoint") || has("begin")) return;
+
+  throw new LockOptionsError(
+    "transaction() does not support postgres.js 3, which can send statements unguarded after a dropped connection. Upgrade to version 4, or use pg.",
+  );
+}
+
 async function runInPostgresJs(tx: Tx, work: TransactionBody): Promise<unknown> {
-  await confineToTransaction(tx);
+  refusePostgresJs3(tx);
 
   const { rollback } = tx;
   let hasEnded = false;
@@ -102,7 +114,7 @@ function runInDrizzle(db: AnyClient, work: TransactionBody): Promise<unknown> {
   }
 
   async function run(tx: Tx): Promise<unknown> {
-    await confineToTransaction(tx.session?.client);
+    refusePostgresJs3(tx.session?.client);
     return work(tx, (text) => tx.execute(text));
   }
 

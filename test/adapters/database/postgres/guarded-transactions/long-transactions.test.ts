@@ -50,7 +50,8 @@ test("a cursor that outlasts its lease is left alone while it advances", async (
   const db = OPEN["postgres.js 3"](server.url);
   onTestFinished(() => db.end({ timeout: 0 }));
   const isActive = "SELECT FROM pg_stat_activity WHERE pid = $1 AND state = 'active'";
-  const fetched = await store.transaction(db, lease, async (tx) => {
+  const fetched = await db.begin(async (tx) => {
+    await tx.unsafe(store.guard(lease));
     let count = 0;
     for await (const [row] of tx`SELECT pg_backend_pid() AS pid FROM generate_series(1, 3)`.cursor()) {
       // Like pg-cursor, postgres.js 3 stays in the middle of the statement between fetches, as a stalled client does.

@@ -1,15 +1,14 @@
-import { type EventEmitter, errorMonitor, once } from "node:events";
-import { readFileSync } from "node:fs";
-import { connect } from "node:net";
+import { type EventEmitter, errorMonitor } from "node:events";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { drizzle, type NodePgDatabase } from "drizzle-orm/node-postgres";
-import type { PostgresJsDatabase } from "drizzle-orm/postgres-js";
+import { drizzle as overPostgresJs, type PostgresJsDatabase } from "drizzle-orm/postgres-js";
 import type { Knex } from "knex";
 import { Kysely, PostgresDialect, sql, type Transaction } from "kysely";
 import { PostgresJSDialect } from "kysely-postgres-js";
 import { Client, Pool, type PoolClient } from "pg";
 import postgres, { type RowList, type Sql, type TransactionSql } from "postgres";
+import postgres3 from "postgres3";
 import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
 import { codeOf } from "../../../../../adapters/database/errors.ts";
 import { database, type TransactionOf } from "../../../../../adapters/database.ts";
@@ -17,7 +16,6 @@ import { type Lease, LockOptionsError } from "../../../../../src/index.ts";
 import { startTcpProxy } from "../../../../support/network/tcp-proxy.ts";
 import { failsWith, outcome } from "../../../../support/outcome.ts";
 import { runCommand } from "../../../../support/processes/command.ts";
-import { freePort } from "../../../../support/servers/free-port.ts";
 import { startPostgres } from "../../../../support/servers/postgres.ts";
 import { BUILDERS, rowsOf } from "./support/builders.ts";
 import { guardFixture, LEVELS } from "./support/guard-fixture.ts";
@@ -83,7 +81,7 @@ describe.each([...clients])("%s", (name, { db, run, createStatement }) => {
   });
 
   test("reports the TTL if the callback was idle for that long", async () => {
-    // The server ends this connection, and postgres.js 3 can report that error again for the next query.
+    // The server ends this connection.
     const own = BUILDERS[name]!(server.url);
     onTestFinished(async () => void (await own.end()));
 
@@ -185,14 +183,24 @@ test("postgres.js sends an array of statements if the global Promise has been re
   expect(await written()).toBe(1);
 });
 
-test.each(["postgres.js", "postgres.js 3"])(
-  "%s keeps the count of the rows that a callback returns",
-  async (client) => {
-    const rows = await store.transaction(clients.get(client)?.db as Sql, lease, (tx) => tx.unsafe(WRITE));
+test("postgres.js keeps the count of the rows that a callback returns", async () => {
+  const rows = await store.transaction(clients.get("postgres.js")?.db as Sql, lease, (tx) => tx.unsafe(WRITE));
 
-    expect(rows.count).toBe(1);
-  },
-);
+  expect(rows.count).toBe(1);
+});
+
+test.for<[string, (db: Sql) => object]>([
+  ["directly", (db) => db],
+  ["under Drizzle", (db) => overPostgresJs(db)],
+])("postgres.js 3 is refused before the callback runs, and keeps its connection: %s", async ([, wrap]) => {
+  const db = postgres3(server.url, { max: 1 }) as unknown as Sql;
+  onTestFinished(() => db.end());
+
+  await refuses(store.transaction(wrap(db), lease, never), /postgres\.js 3.*version 4/);
+
+  await db.begin((tx) => [tx.unsafe(store.guard(lease)), tx.unsafe(WRITE)]);
+  expect(await written()).toBe(1);
+});
 
 test("the callback may commit as Drizzle's migrator does", async () => {
   await store.transaction(drizzle(pool), lease, (tx) => tx._.session.transaction((own) => own.execute(WRITE)));
@@ -281,15 +289,12 @@ test("invalid arguments are rejected with advice", async () => {
   await refuses(store.transaction(pool, lease, never, { isolation: "snapshot" as never }), /"serializable"/);
   await refuses(store.transaction(pool, lease, never, { isolationLevel: "serializable" } as never), /isolation/);
   await refuses(store.transaction(drizzle(new Client(server.url)), lease, never), /Give Drizzle a pg Pool/);
-  const unknownTx = { savepoint() {}, unsafe: async () => [] };
-  const lookalike = { ...unknownTx, begin: (work: (tx: object) => unknown) => work(unknownTx) };
-  await refuses(store.transaction(lookalike, lease, never), /cannot guard this version of postgres\.js/);
   using file = new DatabaseSync(":memory:");
   await refuses(database(file).transaction(file, lease, never), /In SQLite, run store\.guard/);
 });
 
-describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transaction", (client) => {
-  const db = clients.get(client)?.db as Sql;
+describe("postgres.js, at the end of the transaction", () => {
+  const db = clients.get("postgres.js")?.db as Sql;
   const file = fileURLToPath(new URL("support/write.sql", import.meta.url));
   const WAYS: Record<string, (tx: TransactionSql) => PromiseLike<unknown>> = {
     "a template": (tx) => tx`INSERT INTO notes VALUES ('a')`,
@@ -330,28 +335,6 @@ describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transacti
       for (const tx of [late, inner]) await expect(write(tx)).rejects.toThrow(/transaction has ended/);
     });
     expect(await written()).toBe(0);
-  });
-});
-
-describe.each(["postgres.js", "postgres.js 3"])("%s rolls back after", (client) => {
-  const ROWS = "SELECT generate_series(1, 3)";
-  const readMissingFile = () => void readFileSync(new URL("missing.json", import.meta.url));
-  const connectToClosedPort = async () => void (await once(connect(await freePort(), "127.0.0.1"), "connect"));
-
-  test.each<[string, (tx: TransactionSql) => PromiseLike<unknown>]>([
-    ["a network error in a cursor", (tx) => tx.unsafe(ROWS).cursor(2, connectToClosedPort)],
-    ["a file error in a cursor", (tx) => tx.unsafe(ROWS).cursor(2, readMissingFile)],
-    ["a file error in a cursor's last batch", (tx) => tx.unsafe(ROWS).cursor(10, readMissingFile)],
-    ["a file error in forEach", (tx) => tx.unsafe(ROWS).forEach(readMissingFile)],
-  ])("%s", async (_, readRows) => {
-    const name = crypto.randomUUID();
-    const db = BUILDERS[client]!(`${server.url}?application_name=${name}`).db as Sql;
-    onTestFinished(() => db.end({ timeout: 0 }));
-
-    await expect(store.transaction(db, lease, readRows)).rejects.toHaveProperty("syscall");
-
-    const { rows } = await pool.query("SELECT state FROM pg_stat_activity WHERE application_name = $1", [name]);
-    expect(rows).toEqual([{ state: "idle" }]);
   });
 });
 

@@ -26,7 +26,7 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
   {
     reason: "As without holdfast, postgres.js rejects as soon as the connection drops, before the callback throws.",
     endings: [findEnding("disconnect, throw an error")],
-    clients: /^(Drizzle over )?postgres\.js/,
+    clients: /^(Drizzle over )?postgres\.js$/,
     fault: "the callback's error was replaced",
   },
   {

@@ -8,7 +8,6 @@ import { PostgresJSDialect } from "kysely-postgres-js";
 import * as older from "kysely27";
 import { Pool } from "pg";
 import postgres from "postgres";
-import postgres3 from "postgres3";
 import type { TransactionOf } from "../../../../../../adapters/database.ts";
 import { poolAt } from "../../../../../support/drivers/postgres.ts";
 import { prismaAt } from "./prisma.ts";
@@ -62,12 +61,6 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
       (tx, text) => tx.unsafe(text),
       (db) => db.end(),
     ),
-  "postgres.js 3": (url) =>
-    builder(
-      postgres3(url, { max: 1, onnotice() {} }),
-      (tx, text) => tx.unsafe(text),
-      (db) => db.end(),
-    ),
   "Drizzle over pg": (url) =>
     builder(
       overPg(poolAt(url, 1)),
@@ -77,12 +70,6 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
   "Drizzle over postgres.js": (url) =>
     builder(
       overPostgresJs(postgres(url, { max: 1, onnotice() {} })),
-      (tx, text) => tx.execute(text),
-      (db) => db.$client.end(),
-    ),
-  "Drizzle over postgres.js 3": (url) =>
-    builder(
-      overPostgresJs(postgres3(url, { max: 1, onnotice() {} }) as unknown as postgres.Sql),
       (tx, text) => tx.execute(text),
       (db) => db.$client.end(),
     ),
