@@ -1,12 +1,9 @@
 // What is particular to Prisma 8. The tests that every client must pass use it too.
-import { EventEmitter, once } from "node:events";
 import { defineContract, postgres15, postgresDriver } from "@prisma/orm-postgres/contract-builder";
 import createPrisma, { type PostgresOptions } from "@prisma/orm-postgres/runtime";
 import type { Pool } from "pg";
-import { afterAll, beforeEach, expect, expectTypeOf, onTestFinished, test } from "vitest";
-import { database } from "../../../../../adapters/database.ts";
-import { poolAt } from "../../../../support/drivers/postgres.ts";
-import { startTcpProxy } from "../../../../support/network/tcp-proxy.ts";
+import { afterAll, beforeEach, expect, expectTypeOf, test } from "vitest";
+import { database, type TransactionOf } from "../../../../../adapters/database.ts";
 import { outcome } from "../../../../support/outcome.ts";
 import { startPostgres } from "../../../../support/servers/postgres.ts";
 import { guardFixture } from "./support/guard-fixture.ts";
@@ -19,7 +16,7 @@ const contract = defineContract(
   },
 );
 
-type Options = Pick<PostgresOptions<typeof contract>, "middleware" | "transactionOptions">;
+type Options = Pick<PostgresOptions<typeof contract>, "transactionOptions">;
 const prisma8Over = (pg: Pool, options?: Options) =>
   createPrisma({ contract, pg, verifyContractSignature: false, ...options });
 
@@ -62,28 +59,27 @@ test("the client's timeout rolls everything back", async () => {
   expect(await readReceipts()).toEqual([]);
 });
 
-test("a statement that a middleware delays until the savepoint's release cannot hide a rollback", async () => {
-  const traffic = new EventEmitter();
-  const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
-    if (`${bytes}`.includes("RELEASE SAVEPOINT")) traffic.emit("release");
-  });
-  const releaseSent = once(traffic, "release");
-  const proxied = poolAt(server.url.replace(`:${server.port}`, `:${proxy.port}`));
-  onTestFinished(() => proxied.end().then(proxy.close));
-  const onExecute = async ({ sql }: { sql: string }) =>
-    sql.includes("1 / 0") ? releaseSent.then(() => undefined) : undefined;
-  await using prisma = prisma8Over(proxied, { middleware: [{ name: "delay", intercept: { onExecute } }] });
-  let late: Promise<unknown> | undefined;
+// Prisma 8.0 sends a statement that a middleware has delayed until then. 8.1 refuses it, and npm cannot install both.
+test("a statement that fails right after the savepoint's release cannot hide a rollback", async () => {
+  await using prisma = prisma8Over(pool);
+  function withLateFailure(outer: TransactionOf<typeof prisma>) {
+    const fail = () => outcome(outer.execute(outer.raw.sql`SELECT 1 / 0`.affectedCount().build()));
+    return {
+      raw: outer.raw,
+      execute: outer.execute.bind(outer),
+      transaction: (nested: () => Promise<unknown>) => outer.transaction(nested).finally(fail),
+    };
+  }
+  const transaction = (work: (tx: unknown) => Promise<unknown>) =>
+    prisma.transaction((tx) => work(withLateFailure(tx)));
+  const db = { prepare: prisma.prepare, runtime: prisma.runtime, transaction } as typeof prisma;
 
   const call = locks.request("invoice", (lease) =>
-    store.transaction(prisma, lease, async (tx) => {
-      await tx.orm.public.Receipt.create({ id: 42 });
-      late = outcome(tx.execute(tx.raw.sql`SELECT 1 / 0`.affectedCount().build()));
-    }),
+    store.transaction(db, lease, (tx) => tx.orm.public.Receipt.create({ id: 42 })),
   );
 
   await expect(call).rejects.toThrow("PostgreSQL rolled the transaction back");
-  await late;
+  expect(await readReceipts()).toEqual([]);
 });
 
 test("database() does not take the client for SQLite", () => {
