@@ -16,9 +16,7 @@ import type { RunningProcess } from "../../../support/processes/start.ts";
 import { freePort } from "../../../support/servers/free-port.ts";
 import { createEmptyProject, type PackedProject } from "../packed-project.ts";
 
-const CF_VERSION = "1.0.0-beta.28";
-/** `cf init` asks for the `beta` tag, which moves. This release uses the same Miniflare as `CF_VERSION`. */
-const VITE_PLUGIN_VERSION = "2.0.0-beta.v.12";
+const CF_VERSION = "1.6";
 
 const LONG = { timeout: 900_000 };
 const PAGE = "docs/platforms/cf.md";
@@ -29,12 +27,13 @@ async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   const project = createEmptyProject();
   await project.install(`npx --yes cf@${CF_VERSION} init . --no-install --package-manager npm`);
   await project.run(`npm pkg set devDependencies.cf=${CF_VERSION}`);
-  await project.run(`npm pkg set devDependencies.@cloudflare/vite-plugin=${VITE_PLUGIN_VERSION}`);
 
   await project.pack();
   await project.install("npm install ./holdfast-*.tgz");
   const { "worker.ts": main = "", ...files } = workerFiles(adapter);
   project.save("src/index.ts", main);
+  // The template's test belongs to the main file that this replaces.
+  await project.run(`node -e 'fs.rmSync("test/index.test.ts")'`);
   for (const file of ["locks.ts", "shop.ts", "sync.ts", "sync.test.ts"]) {
     project.save(`src/${file}`, files[file] ?? "");
   }
@@ -89,14 +88,7 @@ async function expectOneSync(project: PackedProject): Promise<void> {
 }
 
 async function expectChecksToPass(project: PackedProject): Promise<void> {
-  await project.install(findSample("docs/start/testing.md", "@cloudflare/vitest-plugin\n"));
-  project.save("vitest.config.mts", findSample(PAGE, "cloudflareTest"));
-  expect(await project.run("npx vitest run")).toMatch(/Tests +1 passed \(1\)/);
-
-  // The project's own settings leave out the configuration of Vitest.
-  const config = JSON.parse(project.read("tsconfig.json"));
-  config.include.push("vitest.config.mts");
-  project.save("tsconfig.json", JSON.stringify(config));
+  expect(await project.run("npm test")).toMatch(/Tests +1 passed \(1\)/);
   expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
 }
 
@@ -111,7 +103,6 @@ async function expectCiScriptToPass(project: PackedProject, variables: string): 
   project.save(".dev.vars", variables.replace(/:\d+/, `:${await freePort()}`));
   project.save("src/sync.test.ts", TEST_WITH_REAL_LOCKS);
   project.save("ci.sh", read("examples/dev-in-ci/ci.sh"));
-  await project.run("npm pkg set scripts.test='vitest run'");
 
   expect(await project.run('PATH="$PATH:/usr/bin:/bin" bash ci.sh')).toMatch(/Tests +1 passed \(1\)/);
 }
