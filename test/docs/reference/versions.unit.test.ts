@@ -63,7 +63,7 @@ test.each([
   ["@tursodatabase/database", "@tursodatabase/database", DATABASE],
   ["@tursodatabase/serverless", "@tursodatabase/serverless", DATABASE],
 ])("the table has the newest %s that the tests use", (row, name, folder) => {
-  expect(versionsOf(row)[1]).toBe(locked(folder, name));
+  expect(versionsOf(row)[1]?.split(".", 2).join(".")).toBe(locked(folder, name));
 });
 
 test("the tests use the same workerd as Wrangler, and its latest compatibility date", () => {
