@@ -73,3 +73,17 @@ test("a request is JSON text with a +json content type", async () => {
     body: expect.stringContaining('"lock:x"'),
   });
 });
+
+test("an alarm wakes no waiter while the lock is still held", async () => {
+  const { clock, invocation, state } = virtualObject();
+  const holder = await clock.runUntilSettled(invocation().locks.acquire("x", { ttl: "30m" }));
+  const { locks, sent } = invocation();
+  const wait = locks.request("x", () => {});
+  await clock.advance(1000);
+
+  await state.storage.setAlarm(clock.now() + 1000);
+  await clock.advance(2000);
+
+  expect(sent).toEqual(START);
+  await clock.runUntilSettled(Promise.all([holder.release(), wait]));
+});
