@@ -15,7 +15,7 @@ const SUITES = { published: conformance, full: fullSuite };
 export interface Order {
   task: "suite" | "batches" | "largeResult" | "session" | "billed" | "connection";
   /** @default "full" */
-  suite?: keyof typeof SUITES;
+  suite?: "published" | "full";
   fair?: boolean;
   name?: string;
 }
