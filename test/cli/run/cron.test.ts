@@ -150,6 +150,27 @@ test.concurrent("a signal during the wait starts nothing", async () => {
   expect(await lastRun(application, name)).toBeUndefined();
 });
 
+test.concurrent.for(["responds", "stays silent"])(
+  "a signal while the start is recorded warns if Redis %s",
+  async (redis) => {
+    const way = await startProxyTo(undefined, (bytes, direction) => {
+      if (direction !== "requests" || !bytes.includes('"runs":[[')) return;
+      way.blackhole(true, "replies");
+      run.child.kill("SIGTERM");
+      if (redis === "responds") setTimeout(() => way.blackhole(false), 1000);
+    });
+    const run = start(["--redis", way.url, "--prefix", PREFIX, ...runWithCron(fresh(), ...ECHO)]);
+
+    const finished = await run.finished;
+
+    expect(finished).toMatchObject({
+      signal: "SIGTERM",
+      stdout: "",
+      stderr: expect.stringContaining("may skip that run"),
+    });
+  },
+);
+
 test.concurrent("a server that stays unreachable exits with 3 after --wait", async () => {
   const way = await startProxyTo();
   await way.refuse();
