@@ -10,12 +10,15 @@ import { rejectOption } from "../core/validation.ts";
 import type { Keys } from "../protocol/keys.ts";
 import type { ScheduledLease } from "./types.ts";
 
+/** In milliseconds. */
+export const MAX_POLL_DELAY = 45_000;
+
 /** These override the instance's defaults, which could skip a run, delay the next one or let two overlap. */
 export const FIXED_OPTIONS: AcquireOptions = {
   maxOutage: Infinity,
   maxAttempts: Infinity,
   // Steep, because every instance waits, perhaps for many minutes.
-  retry: { min: 200, max: 45_000, factor: 1.5, jitter: 0.5 },
+  retry: { min: 200, max: MAX_POLL_DELAY, factor: 1.5, jitter: 0.5 },
   minHold: 0,
   renew: true,
   fence: true,

@@ -1,5 +1,6 @@
 // What `schedule` prints without `onError`. It never prints the error object, which may carry a request's credentials.
 import { isLockError } from "../api/errors.ts";
+import { redact } from "../backend/redact.ts";
 import { printLine } from "../core/default-log.ts";
 import type { Job } from "./job.ts";
 
@@ -15,10 +16,15 @@ function describeError(error: unknown): string {
   if (isLockError(error)) return error.message;
 
   const { message, code, cause, stack } = Object(error);
-  const causeText = textOf(Object(cause).code) || textOf(Object(cause).message);
+  const causeText = textOf(Object(cause).code) || redactCause(textOf(Object(cause).message));
   const [, firstFrame] = /^ +(at .+)/m.exec(textOf(stack)) ?? [];
   const parts = [textOf(message), textOf(code) && `(code ${code})`, causeText && `(cause: ${causeText})`, firstFrame];
   return parts.filter(Boolean).join(" ") || 'it threw an object without a message. Pass "onError" to see it.';
+}
+
+/** The application has not worded this message, and `fetch` quotes a whole URL or header in its own. */
+function redactCause(message: string): string {
+  return redact(message).replace(/:\/\/\S*/g, (url) => url.replace(/\?.*/, "?…"));
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");

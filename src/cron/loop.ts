@@ -5,7 +5,7 @@ import { createDeferred } from "../core/deferred.ts";
 import { onAbort } from "../core/send/abort-listeners.ts";
 import { Cancellation, cancelledError } from "../core/send/cancellation.ts";
 import { sleep } from "../core/send/timers.ts";
-import type { Job } from "./job.ts";
+import { type Job, MAX_POLL_DELAY } from "./job.ts";
 import { logError } from "./log.ts";
 import { type DueTime, occasionOfSchedule } from "./occasion.ts";
 import type { LoopSettings } from "./options.ts";
@@ -16,7 +16,7 @@ import { isEarlyForNext, isWithin, MINUTE, NEVER, type Period, SECOND } from "./
 /** A timer does not notice that the machine was suspended or its clock was changed. */
 const MAX_SLEEP = 5 * MINUTE;
 
-/** An instance whose job has failed lets the others repeat it first, because the cause may be its own. */
+/** How much the clocks and round trips of two instances may differ. */
 const HEAD_START = SECOND;
 
 /** What this loop has done about one due time. */
@@ -88,9 +88,10 @@ export class ScheduleLoop {
     if (this.#stop.cancelled) return endTurn();
 
     const ended = createDeferred();
+    const calledAt = context.clock.now();
     let loss: LockLostError | undefined;
 
-    const run = new ScheduledRun(this.#job, occasionOfSchedule(due, this.#options, context.clock.now()), {
+    const run = new ScheduledRun(this.#job, occasionOfSchedule(due, this.#options, calledAt), {
       onAttempted: endTurn,
       onUsedUp: (error) => void this.#report(error),
       onLost: (error) => {
@@ -106,7 +107,7 @@ export class ScheduleLoop {
     };
     const onEnd = () => {
       endTurn();
-      this.#planRepeat(due, run);
+      this.#planRepeat(due, run, calledAt);
       ended.resolve();
     };
 
@@ -115,10 +116,15 @@ export class ScheduleLoop {
     await ended.promise;
   }
 
-  /** Only once the job has returned, because one that has lost its lock may still be working. */
-  #planRepeat(due: Due, { hasStarted, repeatAt }: ScheduledRun): void {
+  /**
+   * Call this once the job has returned, because one that has lost its lock may still be working. An instance whose job
+   * has failed lets the others go first, in case the cause is its own. The longer they have waited, the less often they poll.
+   */
+  #planRepeat(due: Due, { hasStarted, repeatAt }: ScheduledRun, calledAt: number): void {
+    const now = this.#job.context.clock.now();
+    const othersPollBy = hasStarted ? now + Math.min(now - calledAt, MAX_POLL_DELAY) : now;
     due.hasStarted ||= hasStarted;
-    due.callAt = due.hasStarted ? repeatAt + HEAD_START : repeatAt;
+    due.callAt = due.hasStarted ? Math.max(repeatAt, othersPollBy) + HEAD_START : repeatAt;
     this.#wake?.();
   }
 

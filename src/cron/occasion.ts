@@ -20,8 +20,10 @@ export interface Occasion {
   /** Set if `schedule` makes the call. */
   readonly schedule?: {
     readonly expression: Expression;
-    /** Whether the schedule began after the due time, and has yet to start the run. */
+    /** Whether the schedule began after the due time. */
     readonly isNew: boolean;
+    /** Whether it has already started the run. */
+    readonly hasStarted: boolean;
     /** Whether it is too late to start the run, so that the call only reads the history. */
     readonly isLate: boolean;
   };
@@ -61,8 +63,14 @@ export function occasionOfSchedule(due: DueTime, options: LoopSettings, now: num
 
   // A shorter wait might not leave time for a round trip.
   const timeLeft = Math.max(Math.ceil((isLate ? period.end : deadline) - now), SECOND);
-  const isNew = startupAt !== undefined && !hasStarted;
-  return { time: period.start, repeatable, wait: timeLeft, period, schedule: { expression, isNew, isLate } };
+  const isNew = startupAt !== undefined;
+  return {
+    time: period.start,
+    repeatable,
+    wait: timeLeft,
+    period,
+    schedule: { expression, isNew, hasStarted, isLate },
+  };
 }
 
 function beganTooLate({ period, startupAt = period.start }: DueTime, { repeatable, wait }: LoopSettings): boolean {

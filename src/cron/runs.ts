@@ -53,7 +53,7 @@ export function correctOccasion(history: History, occasion: Occasion): Occasion 
 /** Returns `undefined` if the call has nothing to do. Throws if the history contradicts it or cannot tell. */
 export function planStart(history: History, call: Call): Plan | undefined {
   const { occasion } = call;
-  const run = findRun(history, occasion);
+  const run = findRun(history, occasion) ?? findRunBeforeEdit(history, call);
   if (run && !mayStartAgain(run, call)) {
     if (isStray(occasion, run)) throw strayError(call, run);
     return undefined;
@@ -70,6 +70,12 @@ export function planStart(history: History, call: Call): Plan | undefined {
 
 function findRun({ runs }: History, { time, period }: Occasion): Run | undefined {
   return runs.findLast(({ scheduledAt }) => (period ? isWithin(period, scheduledAt) : scheduledAt === time));
+}
+
+/** If an edit has moved the due time past the last run, that run is still the current one. */
+function findRunBeforeEdit(history: History, { occasion, now }: Call): Run | undefined {
+  const { next = -Infinity } = history;
+  return occasion.schedule?.isNew && now < next ? findLastStart(history) : undefined;
 }
 
 function mayStartAgain(run: Run, { occasion, isOwn }: Call): boolean {
@@ -128,7 +134,7 @@ function wasDue(history: History, { occasion: { time, schedule }, now }: Call): 
 
 function missedRunError({ name, occasion: { time }, now }: Call): LockTimeoutError {
   return new LockTimeoutError(
-    `The run of ${JSON.stringify(name)} at ${formatTime(time)} is not on record, and it is too late to start it, because this process was down, paused or busy. Run the job by hand if nobody has, and set a longer "wait" to allow a later start.`,
+    `The run of ${JSON.stringify(name)} at ${formatTime(time)} is not on record, and this process was down, paused or busy for too long to start it. To make up for it, unless another instance does, call runScheduled() with the same "cron". A longer "wait" allows a later start.`,
     { lockName: name, waited: now - time, attempts: 0, holder: undefined },
   );
 }
@@ -141,7 +147,8 @@ function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn 
   const repeats = earlierRepeats + 1;
   if (!schedule) return { scheduledAt, repeats };
 
-  const maxPause = schedule.isNew && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
+  const mayBringFix = schedule.isNew && !schedule.hasStarted;
+  const maxPause = mayBringFix && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
   return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats), maxPause) };
 }
 

@@ -158,7 +158,8 @@ function checkSpan(span: Span, starts: Start[], repeatable: boolean): void {
   const last = starts.findLast(({ startedAt }) => startedAt < span.from);
   if (!repeatable || span.fails || !last || last.isFinished) return;
   const fixedBy = span.from + 60 + SETTLING_TIME;
-  if (fixedBy > span.to || listDueTimes(span.timetable, last.at, fixedBy).length > 0) return;
+  if (fixedBy > span.to || listDueTimes(span.timetable, span.from, fixedBy).length > 0) return;
+  if (listDueTimes(last.span.timetable, last.at, fixedBy).length > 0) return;
   if (starts.filter(({ at }) => at === last.at).length >= 12) return;
   expect(own[0], "the repeat").toMatchObject({ at: last.at, isFinished: true });
 }

@@ -66,9 +66,9 @@ test("a lone instance repeats its own run until it has finished", async () => {
   expect([pausesOf(fleet), await fleet.isFinished()]).toEqual([[11, 31], true]);
 });
 
-test("an instance whose job has failed lets another go first", async () => {
+test.for([0, 90, 840])("an instance whose job has failed after %i seconds lets another go first", async (seconds) => {
   const fleet = new Fleet(HOURLY);
-  fleet.add(fail);
+  fleet.add(() => sleep(fleet.clock, seconds * SECOND).then(fail));
   fleet.add(undefined, {}, () => ({ requestDelay: 100 }));
 
   await fleet.advanceTo(1.9 * HOUR);
@@ -86,7 +86,7 @@ test("an instance that has lost its lock repeats the run only once its job has r
   network.treat = () => undefined;
   await fleet.advanceTo(1.9 * HOUR);
 
-  expect(fleet.delays).toEqual([0, 7 * 60]);
+  expect(fleet.delays).toEqual([0, 7 * 60 + 46]);
 });
 
 test("no repeat starts after `wait`", async () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { runScheduled, type ScheduleOptions } from "../../src/cron.ts";
 import { sleep } from "../support/virtual/faults-and-timing.ts";
 import { createFleetWithHistory, Fleet } from "./fleet.ts";
-import { DAY, HOUR, MINUTE, MONDAY, SECOND } from "./support.ts";
+import { DAY, fail, HOUR, MINUTE, MONDAY, SECOND } from "./support.ts";
 
 const HOURLY = { cron: "0 * * * *" };
 const AT_EIGHT = { cron: "0 8 * * *", repeatable: true };
@@ -101,6 +101,29 @@ describe("after an edit", () => {
     expect([fleet.starts, fleet.errors]).toEqual([[8 * 60, 33 * 60], []]);
   });
 
+  test("a run that keeps failing is repeated, and the due time that had passed is still left alone", async () => {
+    const fleet = new Fleet(AT_EIGHT);
+    const old = fleet.add(fail);
+    await fleet.advanceTo(14 * HOUR);
+    await fleet.stop(old);
+
+    fleet.add(fail, AT_NINE);
+    await fleet.advanceTo(DAY);
+
+    expect([new Set(fleet.starts), fleet.delays.at(-1)]).toEqual([new Set([8 * 60]), 6 * 3600]);
+  });
+
+  test("a failed run is left alone once the old schedule would have been due again", async () => {
+    const fleet = new Fleet(AT_EIGHT);
+    const old = fleet.add(fail);
+    await fleet.advanceTo(8 * HOUR + SECOND);
+    await fleet.stop(old);
+
+    await serve(fleet, 32.5 * HOUR, 32.9 * HOUR, AT_NINE);
+
+    expect(fleet.starts).toEqual([8 * 60]);
+  });
+
   test("a due time is made up for once the old schedule would have been due", async () => {
     const fleet = new Fleet(AT_EIGHT);
 
@@ -110,13 +133,13 @@ describe("after an edit", () => {
     expect(fleet.starts).toEqual([8 * 60, 33 * 60]);
   });
 
-  test("an interrupted run is finished under its own time", async () => {
+  test.for(["0 7 * * *", "5 8 * * *"])("to %s, an interrupted run is finished under its own time", async (cron) => {
     const fleet = new Fleet(AT_EIGHT);
     const old = fleet.add(fleet.workFor(10 * MINUTE));
     await fleet.advanceTo(8.1 * HOUR);
     await fleet.stop(old);
 
-    await serve(fleet, 8.1 * HOUR, 9 * HOUR, { cron: "0 7 * * *" });
+    await serve(fleet, 8.1 * HOUR, 9 * HOUR, { cron });
 
     expect([fleet.starts, await fleet.isFinished()]).toEqual([[8 * 60, 8 * 60], true]);
   });

@@ -254,6 +254,7 @@ describe("errors", () => {
   });
 
   const REFUSED = Object.assign(new AggregateError([]), { code: "ECONNREFUSED" });
+  const QUOTES_SECRETS = new TypeError('invalid "Bearer s3cret" for http://user:s3cret@example.test/a?key=s3cret');
   function countInvoices(): Error {
     return new TypeError("no rows");
   }
@@ -262,6 +263,7 @@ describe("errors", () => {
     { detail: "code", error: REFUSED, expected: "(code ECONNREFUSED)", day: 4 },
     { detail: "cause's code", error: new Error("no", { cause: REFUSED }), expected: "(cause: ECONNREFUSED)", day: 5 },
     { detail: "cause's message", error: new Error("no", { cause: FAILURE }), expected: "(cause: failed)", day: 6 },
+    { detail: "cause's URL", error: new Error("no", { cause: QUOTES_SECRETS }), expected: "@example.test/a?…", day: 8 },
     { detail: "first stack frame", error: countInvoices(), expected: "no rows at countInvoices (", day: 7 },
   ])("are logged with their $detail, but without their other members", async ({ error, expected, day }) => {
     const log = spyOnLog();
