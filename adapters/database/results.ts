@@ -72,6 +72,12 @@ export function parseRowForEach(rows: unknown[], steps: number): ReturnType<type
   return rows.map(parseRow);
 }
 
+/** Sorts the rows of a shared read, because the server would need a sort buffer that is large enough for their states. */
+export function sortByPlace(rows: unknown[]): unknown[] {
+  const placeOf = (row: unknown) => parseInteger(pickColumns(row, "place")[0]);
+  return rows.toSorted((a, b) => placeOf(a) - placeOf(b));
+}
+
 /** The `outcome` column of a write. */
 export type WriteOutcome = "written" | "guarded" | "conflict";
 

@@ -45,6 +45,9 @@ export const RESERVATION_TTL = 1000;
 
 export const NOT_RESERVED = 0;
 
+/** What a step reads before the table exists, or on a sharded MongoDB, the database. Its write only creates that. */
+export const ROW_WITHOUT_TABLE: Row = { time: 0, version: 0, reservedAt: NOT_RESERVED, fence: 0, state: {} };
+
 export const HOUR = 3_600_000;
 
 /** When the row was reserved, in milliseconds since 1970. */

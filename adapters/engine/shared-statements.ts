@@ -1,7 +1,7 @@
-// Lets the fast paths that would wait for a connection share a statement. See "Shared statements" in
+// Lets the steps that would wait for a connection share a statement. See "Shared statements" in
 // docs/internals/row-stores.md.
 import type { Slot } from "./limiter.ts";
-import type { FastPath, FastPaths, Found } from "./store.ts";
+import type { SendTogether } from "./store.ts";
 
 /**
  * Each grant takes an advisory lock, and by default PostgreSQL has room for 64 locks per connection. This must also stay
@@ -15,18 +15,31 @@ const MAX_WITHOUT_SLOT = 128;
 /** How long a statement counts as a busy connection, in milliseconds. postgres.js 3 may never settle one after a reset. */
 const HUNG_AFTER = 1000;
 
-interface Member {
+/** How a store sends one kind of request. */
+export interface Statements<Request, Result> {
+  /** @default 48 */
+  readonly maxRows?: number | undefined;
+  run(request: Request): Promise<Result>;
+  runTogether(requests: Request[]): ReturnType<SendTogether<Request, Result>>;
+}
+
+interface Shareable<Request, Result> {
   readonly lock: string;
-  readonly path: FastPath;
+  /** Only requests of the same group share a statement, so they must have the same `statements`. */
+  readonly group: string;
+  readonly statements: Statements<Request, Result>;
+  readonly request: Request;
   readonly slot: Slot;
+}
+
+interface Member extends Shareable<unknown, unknown> {
   hasSlot: boolean;
-  resolve(found: Found | Promise<Found>): void;
+  resolve(result: unknown): void;
   reject(error: unknown): void;
 }
 
 /** Sends at most one statement per connection. Whatever arrives meanwhile goes into the next, which waits for nobody. */
 export class SharedStatements {
-  readonly #fastPaths: FastPaths;
   readonly #connections: number;
   /** When each statement was sent, by `performance.now()`, oldest first. */
   readonly #running = new Set<{ sentAt: number }>();
@@ -36,14 +49,13 @@ export class SharedStatements {
   /** Only set while steps are waiting. */
   #hungTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(fastPaths: FastPaths, connections: number) {
-    this.#fastPaths = fastPaths;
+  constructor(connections: number) {
     this.#connections = connections;
   }
 
-  run(lock: string, path: FastPath, slot: Slot): Promise<Found> {
+  run<Request, Result>({ lock, group, statements, request, slot }: Shareable<Request, Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const member = { lock, path, slot, hasSlot: true, resolve, reject };
+      const member: Member = { lock, group, statements, request, slot, hasSlot: true, resolve, reject };
       this.#waiting.push(member);
 
       this.#sendWaiting();
@@ -68,13 +80,14 @@ export class SharedStatements {
   }
 
   #takeNextGroup(): Member[] {
-    const group = this.#waiting[0]?.path.group;
+    const { group, statements } = this.#waiting[0] as Member;
+    const { maxRows = MAX_ROWS } = statements;
     const byLock = new Map<string, Member>();
     let takesSlot = false;
 
     for (const member of this.#waiting) {
-      if (byLock.size === MAX_ROWS) break;
-      if (member.path.group !== group) continue;
+      if (byLock.size === maxRows) break;
+      if (member.group !== group) continue;
       // A row may only appear once, or one token's grant could be reported for another.
       if (byLock.has(member.lock)) continue;
       // A statement that never settles keeps its slots, so it gets no more of them than any other.
@@ -106,18 +119,19 @@ export class SharedStatements {
   }
 
   async #runAndResolve(members: Member[]): Promise<void> {
-    const paths = members.map(({ path }) => path);
+    const { statements } = members[0] as Member;
+    const requests = members.map(({ request }) => request);
     // A lone step's own statement costs the server less.
-    const found =
-      paths.length === 1 ? [await this.#fastPaths.run(paths[0] as FastPath)] : await this.#fastPaths.runTogether(paths);
+    const results =
+      requests.length === 1 ? [await statements.run(requests[0])] : await statements.runTogether(requests);
 
-    for (const [index, member] of members.entries()) member.resolve(found?.[index] ?? this.#runAlone(member));
+    for (const [index, member] of members.entries()) member.resolve(results?.[index] ?? this.#runAlone(member));
   }
 
-  /** One name that the database rejects must only fail its own call. */
-  async #runAlone({ path, slot }: Member): Promise<Found> {
+  /** One row that the database rejects must only fail its own call. */
+  async #runAlone({ statements, request, slot }: Member): Promise<unknown> {
     await slot.retake();
-    return this.#fastPaths.run(path);
+    return statements.run(request);
   }
 
   #watchOldest(): void {

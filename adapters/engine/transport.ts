@@ -13,7 +13,7 @@ export function createRowTransport(
   capacity: Capacity,
   identity: { server: string; advice: string },
 ): Transport {
-  const scheduler = new Scheduler(store, capacity);
+  const scheduler = new Scheduler(store, capacity, identity.advice);
   return {
     ...identity,
     holdfastVersion: VERSION,

@@ -128,9 +128,9 @@ async function checkSize(session: Session, sql: string): Promise<void> {
 
 const isOn = (variable: string): boolean => variable !== "0" && variable !== "OFF";
 
-/** MySQL has no RETURNING, so the outcome of a write is the number of affected rows. */
+/** MySQL has no RETURNING, so a write gets an outcome for each affected row. */
 function rowsOf(result: Result): unknown[] {
-  if (!Array.isArray(result)) return result.affectedRows ? [{ outcome: "written" }] : [];
+  if (!Array.isArray(result)) return Array.from({ length: result.affectedRows }, () => ({ outcome: "written" }));
 
   const { read_only = "0", innodb_read_only = "0" } = result[0] ?? {};
   if (isOn(read_only) || isOn(innodb_read_only)) {

@@ -21,6 +21,9 @@ const CODES: Record<number, string> = {
 
 const BUSY = /SQLITE_BUSY|database (table )?is locked/;
 
+/** The errors that blame the statement or one of its rows. After others, such as those of I/O, it may have committed. */
+const REFUSED = /\bSQLITE_(ERROR|CONSTRAINT)|TOOBIG|too big|no such table/;
+
 const ADVICE: readonly Advice[] = [
   [/file is not a database/, "Check the database name"],
   [/no such column/, Hint.otherTable],
@@ -49,6 +52,7 @@ const sqliteErrorText = (error: unknown): string => codeAndMessageOf(error, CODE
 
 export const errors: DialectErrors = {
   isBusy: (error) => BUSY.test(sqliteErrorText(error)),
+  isRejection: (error) => errors.isBusy(error) || REFUSED.test(sqliteErrorText(error)),
   isMissing: (error) => /no such table/.test(sqliteErrorText(error)),
   explain: (error) => withAdvice(error, ADVICE, sqliteErrorText(error)),
 };

@@ -5,7 +5,7 @@ import { outcome } from "../../support/outcome.ts";
 let limiter: Limiter;
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-  limiter = new Limiter({ slots: 1, slotTtl: Infinity });
+  limiter = new Limiter({ slots: 1, slotTtl: Infinity }, "Check it");
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -52,7 +52,7 @@ test("one task that hung does not get the requests behind it rejected", async ()
 });
 
 test("one stall of several tasks does not get the requests behind them rejected", async () => {
-  limiter = new Limiter({ slots: 2, slotTtl: Infinity });
+  limiter = new Limiter({ slots: 2, slotTtl: Infinity }, "Check it");
   await finish(10);
   for (const runTime of [6000, 6000]) void start(runTime);
   await vi.advanceTimersByTimeAsync(4000);

@@ -6,6 +6,7 @@ import { createRowTransport } from "../../../adapters/engine/transport.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { RECORD_PREFIX } from "../../../src/protocol/keys.ts";
+import { outcome } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";
 
 aroundEach((runTest) => withOwnFakeTimers(runTest, { toFake: ["setTimeout", "clearTimeout", "performance", "Date"] }));
@@ -168,4 +169,21 @@ test.each([
   expect(answered).toHaveBeenCalled();
   expect(await request).toContain("granted");
   expect(vi.getTimerCount()).toBe(0);
+});
+
+test.each([
+  ["a pool", 2, /^Check the server.*more connections$/],
+  ["a client without a pool", undefined, /^Check the server.*fewer locks at a time$/],
+])("the overload error of %s has its backend's advice", async (_, connections, hint) => {
+  const { promise: response, reject } = Promise.withResolvers<never>();
+  const store = { read: () => response } as unknown as RowStore;
+  const identity = { server: "The database", advice: "Check the server" };
+  const transport = createRowTransport(store, { sharesProcess: true, connections }, identity);
+  const set = (_: unknown, index: number) => outcome(transport.set(`${index}`, "token", { nx: true, px: 1000 }));
+  const calls = Array.from({ length: 20 }, set);
+
+  await vi.advanceTimersByTimeAsync(4000);
+  reject(new Error("closed"));
+
+  expect((await Promise.all(calls)).at(-1)?.error).toMatchObject({ hint: expect.stringMatching(hint) });
 });

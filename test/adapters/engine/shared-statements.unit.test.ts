@@ -1,15 +1,14 @@
 // Which steps share a statement, and when. "Shared statements" in docs/internals/row-stores.md has the interleavings.
 import { aroundEach, expect, test, vi } from "vitest";
-import { Limiter, Priority } from "../../../adapters/engine/limiter.ts";
-import { SharedStatements } from "../../../adapters/engine/shared-statements.ts";
-import type { FastPath, FastPaths, Found } from "../../../adapters/engine/store.ts";
+import { Limiter, Priority, type Slot } from "../../../adapters/engine/limiter.ts";
+import { SharedStatements, type Statements } from "../../../adapters/engine/shared-statements.ts";
 import { outcome } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";
 
 aroundEach((runTest) => withOwnFakeTimers(runTest, { toFake: ["setTimeout", "clearTimeout", "performance"] }));
 
-interface NamedPath extends FastPath {
-  name: string;
+interface Reply {
+  reply: string;
 }
 
 interface Statement {
@@ -25,9 +24,8 @@ const settle = () => vi.advanceTimersByTimeAsync(0);
 /** A database that only responds when the test says so. Each step's reply is its name. */
 function createFixture({ connections = 1, slots = 8 } = {}) {
   const statements: Statement[] = [];
-  const send = (paths: NamedPath[]) =>
-    new Promise<Found[] | undefined>((resolve, reject) => {
-      const names = paths.map(({ name }) => name);
+  const send = (names: string[]) =>
+    new Promise<Reply[] | undefined>((resolve, reject) => {
       const endWith = (end: () => void) => Promise.resolve().then(end).then(settle);
       statements.push({
         names,
@@ -36,17 +34,16 @@ function createFixture({ connections = 1, slots = 8 } = {}) {
         fail: (error) => endWith(() => reject(error)),
       });
     });
-  const fastPaths: FastPaths = {
-    find: () => undefined,
-    run: async (path: NamedPath) => (await send([path]))?.[0] as Found,
+  const kind: Statements<string, Reply> = {
+    run: async (name) => (await send([name]))?.[0] as Reply,
     runTogether: send,
   };
-  const shared = new SharedStatements(fastPaths, connections);
-  const limiter = new Limiter({ slots, slotTtl: Infinity });
+  const shared = new SharedStatements(connections);
+  const limiter = new Limiter({ slots, slotTtl: Infinity }, "Check it");
 
-  function start(name: string, { lock = name, group = "acquisitions" as FastPath["group"] } = {}) {
-    const path: NamedPath = { name, group };
-    return outcome(limiter.run({}, Priority.request, (slot) => shared.run(lock, path, slot)));
+  function start(request: string, { lock = request, group = "acquisitions" } = {}) {
+    const run = (slot: Slot) => shared.run({ lock, group, statements: kind, request, slot });
+    return outcome(limiter.run({}, Priority.request, run));
   }
 
   return {

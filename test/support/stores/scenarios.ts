@@ -9,7 +9,7 @@ import { failsWith, outcome } from "../outcome.ts";
 import { listLockNames, locksIn, type Store } from "./store.ts";
 
 /** Names that a collation, a character set or a query language could merge or misread. */
-const NAMES = [
+export const NAMES: readonly string[] = [
   ...["a", "A", "a ", " a", "ä", "a\u0308", "ss", "ß", "1", "01", "🔒", "🔑", "a\0", "a\0b"],
   ...["%", "_", "a%00", "\\", "'", '"', "?", "$key", "$$NOW", "a.b", ".*", "é".repeat(512)],
 ];

@@ -5,18 +5,20 @@ import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behav
 import { connect } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
 import { serverOf } from "./setup.ts";
+import { sharesStatements } from "./sharing.ts";
 
 describe.each(["MariaDB", "MySQL"] as const)("%s", (flavor) => {
   const store = serverOf(flavor);
   describe.each([false, true])("conformance (fair: %s)", (fair) =>
     testStoreConformance(() => connect(store.server().url), { fair }),
   );
-  // mariadb.test.ts runs the rest on MariaDB.
+  // The other files run the rest on MariaDB.
   if (flavor === "MariaDB") return;
   worksWithEveryPool(store);
   staysOutOfSessions(store);
   managesItsTable(store);
   readsFormat1(store);
+  sharesStatements(store);
 });
 
 const store = serverOf("MariaDB");

@@ -73,7 +73,7 @@ describe.each([
     resume();
     const refused = (await Promise.all(calls)).flatMap(({ error }) => error ?? []);
     expect(refused).toHaveLength(1000 - steps);
-    expect(refused[0]).toMatchObject({ definitive: true, hint: expect.stringContaining("more connections") });
+    expect(refused[0]).toMatchObject({ definitive: true, hint: expect.stringContaining("fewer locks") });
     expect((await send("acquire", "next")).value).toContain("granted");
     expect(sent).toHaveLength(steps + 1);
   });

@@ -7,6 +7,7 @@ import { createClient as createCompatClient } from "@tursodatabase/serverless/co
 import Libsql from "libsql";
 import AsyncLibsql from "libsql/promise";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { adaptClient } from "../../../../adapters/database/clients.ts";
 import { database } from "../../../../adapters/database.ts";
 import { conformance } from "../../../../src/conformance/index.ts";
 import { OPEN } from "../../../support/drivers/sql-clients.ts";
@@ -14,6 +15,7 @@ import { expectBackendError } from "../../../support/outcome.ts";
 import { storageFolder } from "../../../support/servers/storage-folder.ts";
 import { patientLocks } from "../../../support/stores/intercept.ts";
 import { testDatabaseConformance } from "../support/conformance.ts";
+import { runBurst, SOUND_BURST } from "./support/burst.ts";
 import { TABLE_WITHOUT_CHECK } from "./support/declared-table.ts";
 
 const folder = storageFolder();
@@ -51,6 +53,13 @@ test.each(Object.entries({ ...REMOTE, ...REPLICAS }))("%s sees what other instan
   const second = await two.acquire(name, { wait: 0 });
   await one.acquire(name, { steal: true });
   expect(await second.verify()).toBe(false);
+});
+
+test.each(Object.entries(REPLICAS))("%s shares the writes of a burst", async (_, open) => {
+  const client = open();
+  onTestFinished(() => void client.close());
+
+  expect(await runBurst(adaptClient(client))).toEqual(SOUND_BURST);
 });
 
 test.each(Object.entries(REMOTE))("%s never repeats a request, which Next.js would cache", async (_, open) => {
