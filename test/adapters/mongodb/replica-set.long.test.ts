@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import mongoose from "mongoose";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { mongodb } from "../../../adapters/mongodb.ts";
-import { createLocks } from "../../../src/index.ts";
+import { mongoClientOptions, mongodb } from "../../../adapters/mongodb.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { released, today, type Version } from "../../protocol/compat/versions.ts";
+import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { expectBackendError, failsWith, outcome } from "../../support/outcome.ts";
 import {
   type MongoReplicaSet,
@@ -11,6 +13,7 @@ import {
   startMongoReplicaSet,
 } from "../../support/servers/mongodb.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
+import { expectExclusionDuring } from "../../support/stores/contest.ts";
 import { locksOver } from "../../support/stores/store.ts";
 import { connect, HOSTILE } from "./client.ts";
 import { expectOwnWrites } from "./own-writes.ts";
@@ -97,6 +100,10 @@ const FAILURES = {
   paused: (primary: MongoServer) => primary.pause(),
 };
 
+function stallReplication({ members }: MongoReplicaSet, mode: "alwaysOn" | "off"): Promise<unknown> {
+  return Promise.all(members.slice(1).map((each) => each.admin({ configureFailPoint: "stopReplProducer", mode })));
+}
+
 /** With these defaults, a lock that did not override them would have two holders. */
 const UNSAFE = { w: 1, readConcernLevel: "local", readPreference: "nearest" } as const;
 
@@ -106,9 +113,7 @@ test.each(Object.entries(FAILURES))(
   async (_, fail) => {
     const set = await startMongoReplicaSet(3, { electionTimeoutMillis: 4000 });
     onTestFinished(() => set.stop());
-    const [primary, ...secondaries] = set.members as [MongoServer, ...MongoServer[]];
-    const stall = (mode: string) =>
-      Promise.all(secondaries.map((each) => each.admin({ configureFailPoint: "stopReplProducer", mode })));
+    const [primary] = set.members as [MongoServer];
     const options = { ttl: "5m", wait: "2m", commandTimeout: "1s" };
     const connection = connect(set.url, UNSAFE);
     const [early, late] = [locksOver(connection, options), locksOver(connect(set.url, UNSAFE), options)];
@@ -116,7 +121,7 @@ test.each(Object.entries(FAILURES))(
     onTestFinished(() => primary.crash());
     const confirmed = await early.acquire("confirmed");
 
-    await stall("alwaysOn");
+    await stallReplication(set, "alwaysOn");
     let isAcquired = false;
     const first = outcome(early.acquire("contested").finally(() => (isAcquired = true)));
     const onPrimary = connection.client.db().collection("holdfast_locks", { readPreference: "primary" });
@@ -128,7 +133,7 @@ test.each(Object.entries(FAILURES))(
     expect(isAcquired).toBe(false);
 
     await fail(primary);
-    await stall("off");
+    await stallReplication(set, "off");
     const second = outcome(late.acquire("contested"));
     const { value: winner, error } = await Promise.race([first, second]);
     expect(error).toBeUndefined();
@@ -143,6 +148,33 @@ test.each(Object.entries(FAILURES))(
     const next = (await both).find(({ value }) => value !== winner);
     expect(next?.value?.fence).toBeGreaterThan(winner?.fence as number);
     expect(await confirmed.verify()).toBe(true);
+  },
+);
+
+test.each(Object.entries(FAILURES))(
+  "no lock of a burst gets a second holder, beside the last release, if the primary is %s while replication is stalled",
+  { timeout: 300_000 },
+  async (_, fail) => {
+    const set = await startMongoReplicaSet(3, { electionTimeoutMillis: 4000 });
+    onTestFinished(() => set.stop());
+    const [primary] = set.members as [MongoServer];
+    function open(version: Version): Locks {
+      const client = new MongoClient(set.url, { ...mongoClientOptions, ...UNSAFE });
+      const locks = version.createLocks(version.mongodb(client.db()), { onEvent() {} });
+      onTestFinished(() => locks.close().finally(() => client.close()));
+      return locks;
+    }
+    const clients = [today, today, released].map(open);
+    // Closing a client waits for a paused server.
+    onTestFinished(() => primary.crash());
+
+    await expectExclusionDuring(clients, async () => {
+      await stallReplication(set, "alwaysOn");
+      // Lets writes reach the primary that the failover then undoes.
+      await sleep(2000);
+      await fail(primary);
+      await stallReplication(set, "off");
+    });
   },
 );
 

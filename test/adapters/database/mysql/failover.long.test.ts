@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
-import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { database } from "../../../../adapters/database.ts";
-import { createLocks } from "../../../../src/index.ts";
+import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { database, mysql2Options } from "../../../../adapters/database.ts";
+import { createLocks, type Locks } from "../../../../src/index.ts";
+import { released, today, type Version } from "../../../protocol/compat/versions.ts";
 import { createPool } from "../../../support/drivers/mysql.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { expectBackendError, failsWith } from "../../../support/outcome.ts";
 import { type MysqlServer, startMysql } from "../../../support/servers/mysql.ts";
+import { expectExclusionDuring } from "../../../support/stores/contest.ts";
+import { namesOf } from "../../../support/stores/shared-writes.ts";
 import { until } from "../../../support/until.ts";
 import { serverOf, setUp } from "./setup.ts";
 
@@ -22,20 +25,47 @@ describe.each(["ROW", "STATEMENT"])("a planned failover with binlog_format=%s", 
   const { server: next } = serverOf("MariaDB", "--server-id=2", ...options);
   const positionOf = async (server: MysqlServer) => (await server.admin("SELECT @@gtid_binlog_pos AS at"))[0]?.at;
 
-  test("keeps a lock held, and an administrator releases it on the new primary only", async () => {
-    await next().admin(`SET GLOBAL read_only = 1; SET GLOBAL gtid_slave_pos = '${await positionOf(old())}';
+  beforeEach(async () => {
+    await old().admin("SET GLOBAL read_only = 0");
+    await next().admin(`SET GLOBAL read_only = 1; RESET MASTER; SET GLOBAL gtid_slave_pos = '${await positionOf(old())}';
       CHANGE MASTER TO MASTER_HOST = '${old().host}', MASTER_PORT = ${old().port}, MASTER_USER = 'root',
         MASTER_USE_GTID = slave_pos;
       START SLAVE`);
+  });
+
+  /** Resolves to the old primary's last position. */
+  async function promoteReplica(): Promise<unknown> {
+    await old().admin("SET GLOBAL read_only = 1");
+    const position = await positionOf(old());
+    await next().admin(`DO MASTER_GTID_WAIT('${position}'); STOP SLAVE; SET GLOBAL read_only = 0`);
+    return position;
+  }
+
+  test("gives no lock of a burst a second holder, beside the last release", { timeout: 300_000 }, async () => {
+    // An administrator's write would still reach the old primary.
+    await old().admin("CREATE USER app@localhost; GRANT ALL ON test.* TO app@localhost");
+    const address = await addressOf(old());
+    function open(version: Version): Locks {
+      const pool = createPool({ ...mysql2Options, uri: address.url.replace("root@", "app@") });
+      const locks = version.createLocks(version.database(pool), { onEvent() {} });
+      onTestFinished(() => locks.close().finally(() => pool.end()));
+      return locks;
+    }
+
+    await expectExclusionDuring([today, today, released].map(open), async () => {
+      await promoteReplica();
+      address.moveTo(next());
+    });
+  });
+
+  test("keeps a lock held, and an administrator releases it on the new primary only", async () => {
     const address = await addressOf(old());
     const { locks, table } = setUp(address);
     // The second acquisition is an UPDATE, whose condition a replica may evaluate again.
     await locks.request("job", () => {});
     const lease = await locks.acquire("job");
 
-    await old().admin("SET GLOBAL read_only = 1");
-    const position = await positionOf(old());
-    await next().admin(`DO MASTER_GTID_WAIT('${position}'); STOP SLAVE; SET GLOBAL read_only = 0`);
+    const position = await promoteReplica();
     address.moveTo(next());
 
     const { locks: rival } = setUp(next(), { table });
@@ -140,16 +170,22 @@ async function startGroup(): Promise<[MysqlServer, MysqlServer]> {
   return members;
 }
 
-test("when two primaries race for a lock, the loser's tryAcquire resolves to null", { timeout: 300_000 }, async () => {
+async function startGroupWithTable(table: string): Promise<[MysqlServer, MysqlServer]> {
   const members = await startGroup();
   const [first, second] = members;
-  await first.admin(setUp(first, { table: "raced" }).transport.schema);
+  await first.admin(setUp(first, { table }).transport.schema);
   await expect
     .poll(async () => (await second.admin("SHOW TABLES")).length, {
       message: "the table was not replicated",
       timeout: 60_000,
     })
     .toBeGreaterThan(0);
+  return members;
+}
+
+test("when two primaries race for a lock, the loser's tryAcquire resolves to null", { timeout: 300_000 }, async () => {
+  const members = await startGroupWithTable("raced");
+  const [first] = members;
   const rivals = members.map((member) => setUp(member, { table: "raced" }).locks);
 
   for (let round = 0; round < 50; round++) {
@@ -160,4 +196,15 @@ test("when two primaries race for a lock, the loser's tryAcquire resolves to nul
     "SELECT max(count_conflicts_detected) AS conflicts FROM performance_schema.replication_group_member_stats",
   );
   expect(Number(stats?.conflicts)).toBeGreaterThan(0);
+});
+
+test("when two primaries each get a burst, no lock has two holders", { timeout: 300_000 }, async () => {
+  const members = await startGroupWithTable("raced");
+  const rivals = members.map((member) => setUp(member, { table: "raced" }).locks);
+
+  for (let round = 0; round < 5; round++) {
+    const names = namesOf(30).map((name) => `${round}:${name}`);
+    const leases = await Promise.all(rivals.flatMap((rival) => names.map((name) => rival.tryAcquire(name))));
+    expect(leases.flatMap((lease) => lease?.name ?? []).sort()).toEqual(names.sort());
+  }
 });
