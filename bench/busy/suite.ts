@@ -1,4 +1,8 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startMongo } from "../../test/support/servers/mongodb.ts";
+import { startMysql } from "../../test/support/servers/mysql.ts";
 import { startPostgres } from "../../test/support/servers/postgres.ts";
 import { startRedis } from "../../test/support/servers/redis.ts";
 import { startRestServer } from "../../test/support/upstash/server.ts";
@@ -10,23 +14,37 @@ import { startLatencyProxies } from "../support/latency-proxies.ts";
 import { median, ratios } from "../support/statistics.ts";
 import { type RunContext, type Section, type Suite, scaledRounds } from "../support/suite.ts";
 import { number } from "../support/table.ts";
-import { type Backend, PEERS } from "./contenders.ts";
+import { type Backend, peersOf } from "./contenders.ts";
 import { type Load, sendLoad } from "./load.ts";
 
 const RATE = "locks per second";
 
-async function startDatabase(defer: Defer, roundTrip: number): Promise<Backend> {
-  const postgres = await startPostgres("fsync=on");
-  defer(() => postgres.stop());
-  const at = (port: number | undefined): Backend => ({
-    kind: "PostgreSQL",
-    url: `postgres://postgres@127.0.0.1:${port}/postgres`,
-  });
-  if (roundTrip === 0) return at(postgres.port);
+/** Each of these flushes its commits to disk. */
+const SERVERS = {
+  async PostgreSQL() {
+    const server = await startPostgres("fsync=on");
+    return { stop: () => server.stop(), url: `postgres://postgres@127.0.0.1:${server.port}/postgres` };
+  },
+  MySQL: () => startMysql("MySQL"),
+  MongoDB: () => startMongo(),
+};
 
-  const proxies = await startLatencyProxies([{ port: postgres.port, roundTrip }]);
+async function startDatabase(defer: Defer, kind: keyof typeof SERVERS, roundTrip: number): Promise<Backend> {
+  const server = await SERVERS[kind]();
+  defer(() => server.stop());
+  if (roundTrip === 0) return { kind, url: server.url };
+
+  const url = new URL(server.url);
+  const proxies = await startLatencyProxies([{ port: Number(url.port), roundTrip }]);
   defer(() => proxies.close());
-  return at(proxies.ports[0]);
+  url.port = `${proxies.ports[0]}`;
+  return { kind, url: url.href };
+}
+
+async function startSqlite(defer: Defer): Promise<Backend> {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-bench-"));
+  defer(() => rmSync(folder, { recursive: true, force: true }));
+  return { kind: "SQLite", url: folder };
 }
 
 async function startRest(defer: Defer): Promise<Backend> {
@@ -38,13 +56,18 @@ async function startRest(defer: Defer): Promise<Backend> {
 }
 
 const SECTIONS: Record<string, (defer: Defer) => Promise<Backend>> = {
-  "A busy server on PostgreSQL, 1 ms each way": (defer) => startDatabase(defer, 2),
-  "A busy server on PostgreSQL, same machine": (defer) => startDatabase(defer, 0),
+  "A busy server on PostgreSQL, 1 ms each way": (defer) => startDatabase(defer, "PostgreSQL", 2),
+  "A busy server on PostgreSQL, same machine": (defer) => startDatabase(defer, "PostgreSQL", 0),
+  "A busy server on MySQL, 1 ms each way": (defer) => startDatabase(defer, "MySQL", 2),
+  "A busy server on MySQL, same machine": (defer) => startDatabase(defer, "MySQL", 0),
+  "A busy server on MongoDB, 1 ms each way": (defer) => startDatabase(defer, "MongoDB", 2),
+  "A busy server on MongoDB, same machine": (defer) => startDatabase(defer, "MongoDB", 0),
+  "A busy server on SQLite": startSqlite,
   "A busy server over REST": startRest,
 };
 
 async function measure(context: RunContext, title: string, backend: Backend, defer: Defer): Promise<Section> {
-  const peers = context.peers ? PEERS[backend.kind] : [];
+  const peers = context.peers ? peersOf(backend) : [];
   const names = [REQUEST, ...peers];
   const load: Load = { clients: 64, requestsPerClient: context.quick ? 1 : 16 };
   const rounds = scaledRounds(context, 7);
@@ -81,8 +104,8 @@ async function measure(context: RunContext, title: string, backend: Backend, def
 
 export const busySuite: Suite = {
   name: "busy",
-  summary: "an HTTP server with one lock per request, on PostgreSQL and over REST",
-  packages: ["pg", "@verrou/core", "knex", "@upstash/lock", "@upstash/redis"],
+  summary: "an HTTP server with one lock per request, on each database and over REST",
+  packages: ["pg", "mysql2", "@verrou/core", "knex", "@upstash/lock", "@upstash/redis"],
   async *run(context) {
     for (const [title, startBackend] of Object.entries(SECTIONS)) {
       if (!title.includes(context.only)) continue;

@@ -1,3 +1,4 @@
+import { DatabaseSync } from "node:sqlite";
 import { Client, Pool } from "pg";
 import postgres from "postgres";
 import type * as databaseAdapter from "../../adapters/database.ts";
@@ -59,19 +60,22 @@ const overPostgresJs = holdfastOver(({ postgresUrl }, defer) => {
   return openStore(sql);
 });
 
-const overSqlite = holdfastOver(async ({ sqliteFile }, defer) => {
-  const { DatabaseSync } = await import("node:sqlite");
-  const file = new DatabaseSync(sqliteFile as string);
+export function openSqlite(path: string, defer: Defer): DatabaseSync {
+  const file = new DatabaseSync(path);
   defer(() => file.close());
   file.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
-  return openStore(file);
-});
+  return file;
+}
 
-const overMysql = holdfastOver(({ mysqlUrl }, defer) => {
-  const pool = createPool({ ...mysql2Options, uri: mysqlUrl as string });
+export function openMysqlPool(uri: string, defer: Defer): object {
+  const pool = createPool({ ...mysql2Options, uri });
   defer(() => pool.end());
-  return openStore(pool);
-});
+  return pool;
+}
+
+const overSqlite = holdfastOver(({ sqliteFile }, defer) => openStore(openSqlite(sqliteFile as string, defer)));
+
+const overMysql = holdfastOver(({ mysqlUrl }, defer) => openStore(openMysqlPool(mysqlUrl as string, defer)));
 
 const overMongo = holdfastOver(async ({ mongoUrl }, defer) => {
   const client = new MongoClient(mongoUrl as string);
@@ -97,13 +101,13 @@ const advisory: OpenContender = async ({ postgresUrl }, defer) => {
   };
 };
 
-function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): OpenContender {
+export function verrou(client: string, address: "postgresUrl" | "mysqlUrl", connections = 2): OpenContender {
   return async (environment, defer) => {
     // Import through variables, so that type checking does not need bench/node_modules.
     const [{ LockFactory }, { knexStore }, { default: knex }] = await Promise.all(
       ["@verrou/core", "@verrou/core/drivers/knex", "knex"].map((name) => import(name)),
     );
-    const connection = knex({ client, connection: environment[address], pool: { max: 2 } });
+    const connection = knex({ client, connection: environment[address], pool: { max: connections } });
     defer(() => connection.destroy());
     const locks = new LockFactory(knexStore({ connection }).factory());
     return async (name) => {

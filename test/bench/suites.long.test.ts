@@ -74,7 +74,7 @@ describe("every workload runs", () => {
   });
 });
 
-test("the busy server serves every request, on PostgreSQL and over REST", async () => {
+test("the busy server serves every request, on each database and over REST", { timeout: 600_000 }, async () => {
   const context = { progress() {}, scale: 1, only: "", quick: true, peers: false };
   const rates: number[] = [];
 
@@ -83,7 +83,7 @@ test("the busy server serves every request, on PostgreSQL and over REST", async 
     rates.push(Number.parseFloat(rows[0]?.[1] ?? ""));
   }
 
-  expect(rates.map((rate) => rate > 0)).toEqual([true, true, true]);
+  expect(rates.map((rate) => rate > 0)).toEqual(Array(8).fill(true));
 });
 
 test("every database workload runs at both latencies, with fsync and without failures", async () => {
