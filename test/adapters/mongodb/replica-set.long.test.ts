@@ -164,7 +164,7 @@ test.each(Object.entries(FAILURES))(
       onTestFinished(() => locks.close().finally(() => client.close()));
       return locks;
     }
-    const clients = [today, today, released].map(open);
+    const clients = { bursting: [open(today), open(today)], released: open(released) };
     // Closing a client waits for a paused server.
     onTestFinished(() => primary.crash());
 

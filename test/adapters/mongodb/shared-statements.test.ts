@@ -9,6 +9,7 @@ import {
   testSharedWrites,
   writeEach,
 } from "../../support/stores/shared-writes.ts";
+import { locksOver } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 import { standalone } from "./setup.ts";
 import { createCollection } from "./sharing.ts";
@@ -143,4 +144,11 @@ test("on the driver's default pool, steps only share once they would wait for a 
 
   expect(await sharesReads(31)).toBe(false);
   expect(await sharesReads(40)).toBe(true);
+});
+
+test("a shared read whose documents together exceed 16 MiB is a rejection", async () => {
+  const store = createTable().open();
+  await writeEach(store, "x".repeat(9_000_000), ["a", "b"]);
+
+  expect(await store.readTogether(["a", "b"])).toBeUndefined();
 });

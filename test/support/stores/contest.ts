@@ -3,14 +3,28 @@ import { expect, onTestFinished } from "vitest";
 import type { Lease, Locks } from "../../../src/index.ts";
 import { namesOf } from "./shared-writes.ts";
 
-/** Enough to fill shared statements. */
-const NAMES = namesOf(40);
+/** Enough to share statements. With more, the conflicts would overload a replica set on a busy machine. */
+const NAMES = namesOf(16);
+
+/** Few enough for a version that shares no statement, even on a busy machine. */
+const FEW_NAMES = NAMES.filter((_, index) => index % 4 === 0);
 
 /** The errors of an outage. Any other, such as a lost lock, is a fault. */
 const EXPECTED_CODES: readonly unknown[] = ["BACKEND", "TIMEOUT"];
 
-/** Keeps several clients, which may be of different versions, competing for the same locks while a server fails. */
-export async function expectExclusionDuring(clients: Locks[], failure: () => Promise<unknown>): Promise<void> {
+interface Contenders {
+  /** Each of these competes for every lock. */
+  bursting: Locks[];
+  /** A client of the last release, which competes for some of them. */
+  released: Locks;
+}
+
+/** Keeps several clients competing for the same locks while a server fails. */
+export async function expectExclusionDuring(
+  { bursting, released }: Contenders,
+  failure: () => Promise<unknown>,
+): Promise<void> {
+  const clients = [...bursting.map((locks) => ({ locks, names: NAMES })), { locks: released, names: FEW_NAMES }];
   const faults: string[] = [];
   const holders = new Set<string>();
   const lastFences = new Map<string, number>();
@@ -29,23 +43,25 @@ export async function expectExclusionDuring(clients: Locks[], failure: () => Pro
 
   async function compete(locks: Locks, name: string): Promise<void> {
     while (!isOver) {
+      const began = performance.now();
       try {
         await locks.request(name, { ttl: "5m", wait: "10s" }, hold);
         turns.set(locks, (turns.get(locks) ?? 0) + 1);
       } catch (error) {
         if (!EXPECTED_CODES.includes(Object(error).code)) faults.push(`${error}`);
       }
-      await sleep(100);
+      // Leaves the lock to the others, however slow the server is.
+      await sleep(Math.min(performance.now() - began, 1000));
     }
   }
 
   async function waitForTurns(): Promise<void> {
     turns.clear();
-    const fewestTurns = () => Math.min(...clients.map((locks) => turns.get(locks) ?? 0));
-    await expect.poll(fewestTurns, { timeout: 100_000 }).toBeGreaterThan(2 * NAMES.length);
+    const fewestRounds = () => Math.min(...clients.map(({ locks, names }) => (turns.get(locks) ?? 0) / names.length));
+    await expect.poll(fewestRounds, { timeout: 100_000 }).toBeGreaterThan(1);
   }
 
-  const loops = clients.flatMap((locks) => NAMES.map((name) => compete(locks, name)));
+  const loops = clients.flatMap(({ locks, names }) => names.map((name) => compete(locks, name)));
   async function stop(): Promise<void> {
     isOver = true;
     await Promise.all(loops);

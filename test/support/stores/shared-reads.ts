@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { locksOnStore, namesOf, openWithTable, readRows, type SharedTable, writeEach } from "./shared-writes.ts";
-import { type Connection, locksIn, locksOver, type Store } from "./store.ts";
+import { type Connection, listLockNames, locksIn, locksOver, type Store } from "./store.ts";
 
 export function testSharedReads(createTable: () => SharedTable): void {
   test("a shared read returns each row in the order of its keys, with the server's time", async () => {
@@ -66,6 +66,6 @@ export function testLostResponse(store: Store, { connect, isSharedWrite }: LostR
     state = "armed";
     expect(await Promise.all(leases.map((lease) => lease.release()))).not.toContain(false);
     expect(state).toBe("lost");
-    expect(await other.list().next()).toMatchObject({ done: true });
+    expect(await listLockNames(other)).toEqual([]);
   });
 }

@@ -7,6 +7,7 @@ import { createRowTransport } from "../../../adapters/engine/transport.ts";
 import type { Locks } from "../../../src/index.ts";
 import { patientLocks } from "./intercept.ts";
 import { NAMES } from "./scenarios.ts";
+import { listLockNames } from "./store.ts";
 
 /** A new, empty table. */
 export interface SharedTable {
@@ -132,7 +133,7 @@ export function testSharedWrites(createTable: () => SharedTable): void {
       expect(await Promise.all(leases.map((lease) => lease.release()))).not.toContain(false);
     }
 
-    expect(await other.list().next()).toMatchObject({ done: true });
+    expect(await listLockNames(other)).toEqual([]);
     expect(spies.flatMap((spy) => spy.mock.calls).length).toBeLessThanOrEqual(names.length);
   });
 

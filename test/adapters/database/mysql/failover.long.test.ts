@@ -52,7 +52,7 @@ describe.each(["ROW", "STATEMENT"])("a planned failover with binlog_format=%s", 
       return locks;
     }
 
-    await expectExclusionDuring([today, today, released].map(open), async () => {
+    await expectExclusionDuring({ bursting: [open(today), open(today)], released: open(released) }, async () => {
       await promoteReplica();
       address.moveTo(next());
     });

@@ -16,7 +16,8 @@ export async function runBurst(client: Client): Promise<typeof SOUND_BURST> {
     if (text.includes("DO UPDATE") && rows.length > 0) isShared = true;
     return rows;
   }
-  const open = () => createRowTransport(new Table(query, createSqliteDialect()), client, { server: "SQLite", advice: "" });
+  const open = () =>
+    createRowTransport(new Table(query, createSqliteDialect()), client, { server: "SQLite", advice: "" });
   const options = { prefix: `${crypto.randomUUID()}:`, ttl: "5m", wait: "1m", commandTimeout: "30s", onEvent() {} };
   await using locks = createLocks(open(), options);
   await using thief = createLocks(open(), options);
