@@ -1,4 +1,4 @@
-// Which leftover processes `run` waits for. deadline.unit.test.ts checks for how long.
+// Which leftover processes `run` waits for. deadline.test.ts checks for how long.
 import { expect, test } from "vitest";
 import { COMMAND, fresh, freshFile, HERE, holdfast, launch, linesOf, startsProcesses } from "../support.ts";
 

@@ -22,7 +22,7 @@ import {
   untilGone,
 } from "../support.ts";
 
-// These tests assert outcomes, and deadline.unit.test.ts checks when each signal is sent.
+// These tests assert outcomes, and deadline.test.ts checks when each signal is sent.
 // Six tests run concurrently, so the slowest come first.
 startsProcesses();
 

@@ -1,4 +1,4 @@
-// `release` frees a lock only for its holder, and says whether it did. See failed-release.unit.test.ts for outages.
+// `release` frees a lock only for its holder, and says whether it did. See failed-release.test.ts for outages.
 import { describe, expect, test } from "vitest";
 import { type MemoryEntry, type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
