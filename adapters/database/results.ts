@@ -3,6 +3,7 @@
 import { AdapterError } from "../../src/backend/adapter-error.ts";
 import type { Row, State } from "../engine/row.ts";
 import type { Outcome } from "../engine/store.ts";
+import { OMITTED_STATE } from "./dialect.ts";
 
 /** The statement may have been executed, so this error is not `definitive`. It still ends the wait. */
 function unexpectedFormatError(what: string): Error {
@@ -67,15 +68,17 @@ export function parseRow(row: unknown): Row & { isApplied: boolean } {
 }
 
 /** Only its position shows whose a row is, so none counts unless all are there. */
-export function parseRowForEach(rows: unknown[], steps: number): ReturnType<typeof parseRow>[] {
+export function requireRowForEach(rows: unknown[], steps: number): unknown[] {
   if (rows.length !== steps) throw unexpectedFormatError("a row");
-  return rows.map(parseRow);
+  return rows;
 }
 
-/** Sorts the rows of a shared read, because the server would need a sort buffer that is large enough for their states. */
-export function sortByPlace(rows: unknown[]): unknown[] {
+/** Sorts the rows of a shared read, which spares the server a sort buffer. One without its state becomes `undefined`. */
+export function parseSharedRead(rows: unknown[], keys: number): (Row | undefined)[] {
   const placeOf = (row: unknown) => parseInteger(pickColumns(row, "place")[0]);
-  return rows.toSorted((a, b) => placeOf(a) - placeOf(b));
+  return requireRowForEach(rows, keys)
+    .toSorted((a, b) => placeOf(a) - placeOf(b))
+    .map((row) => (pickColumns(row, "state")[0] === OMITTED_STATE ? undefined : parseRow(row)));
 }
 
 /** The `outcome` column of a write. */

@@ -1,6 +1,6 @@
 // The statements that several steps share. See "Sharing in MySQL" in docs/internals/row-stores.md.
-import type { KeyedChange, Statement } from "../dialect.ts";
-import { ID_FROM_KEY, NO_LIMIT, READ_ONLY_COLUMNS, ROW_COLUMNS, SELECT_WITH_TIMEOUT } from "./sql.ts";
+import { type KeyedChange, OMITTED_STATE, type Statement } from "../dialect.ts";
+import { ID_FROM_KEY, listRowColumns, NO_LIMIT, READ_ONLY_COLUMNS, SELECT_WITH_TIMEOUT } from "./sql.ts";
 
 /** A scan of a small table would lock every row. */
 const BY_ID = "FORCE INDEX (PRIMARY)";
@@ -11,11 +11,14 @@ const LOCK_OR_FAIL = "FOR UPDATE NOWAIT";
 /** With `sql_safe_updates`, MariaDB refuses to join a list of rows, although the lock table is only reached by its key. */
 const UPDATE_WITH_JOIN = "/*M! SET STATEMENT sql_safe_updates = 0 FOR */ UPDATE";
 
+/** The server keeps the rows locked until it has sent them, so they must fit in the socket's buffer of a paused client. */
+const SMALL_STATE = `IF(length(state) > 1000, '${OMITTED_STATE}', state)`;
+
 const unionOf = (rows: string[]): string => `(SELECT ${rows.join(" UNION ALL SELECT ")})`;
 
 export function buildSharedRead(table: string, keys: string[]): Statement {
   const wanted = unionOf(keys.map((_, place) => `${place} AS place, ${ID_FROM_KEY} AS wanted_id`));
-  const text = `${SELECT_WITH_TIMEOUT} ${ROW_COLUMNS}, place, ${READ_ONLY_COLUMNS}
+  const text = `${SELECT_WITH_TIMEOUT} ${listRowColumns(SMALL_STATE)}, place, ${READ_ONLY_COLUMNS}
 FROM ${wanted} AS wanted LEFT JOIN ${table} ${BY_ID} ON id = wanted_id ${NO_LIMIT} ${LOCK_OR_FAIL}`;
   return [text, keys];
 }

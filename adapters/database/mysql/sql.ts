@@ -20,9 +20,11 @@ export const SELECT_WITH_TIMEOUT =
 /** Overrides the session's `sql_select_limit`. */
 export const NO_LIMIT = "LIMIT 4294967295";
 
-/** The columns that a step reads, also if the table has no such row. */
-export const ROW_COLUMNS: string = `${NOW_MICROS} AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
-  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied`;
+/** The columns that a step reads, also if the table has no such row. `state` is the expression for that column. */
+export function listRowColumns(state = "state"): string {
+  return `${NOW_MICROS} AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
+  coalesce(fence, 0) AS fence, coalesce(${state}, '{}') AS state, 0 AS applied`;
+}
 
 /** These reveal a replica that does not refuse a locking read. */
 export const READ_ONLY_COLUMNS = "@@read_only AS read_only, @@innodb_read_only AS innodb_read_only";

@@ -107,6 +107,16 @@ export function sharesStatements(mysql: Store<MysqlServer>): void {
     expect(await store.writeTogether?.(await prepareWrites(store, "new", locks))).toHaveLength(locks.length);
   });
 
+  test("a shared read leaves a large state to its own step", async () => {
+    const store = await openWithTable(createTable(HOSTILE));
+    await writeEach(store, "small", ["a"]);
+    await writeEach(store, "large".repeat(200), ["b"]);
+
+    const rows = await store.readTogether?.(["a", "b", "c"]);
+
+    expect(rows?.map((row) => row && Object.keys(row.state))).toEqual([[""], undefined, []]);
+  });
+
   test("a shared read fails on a replica, even for an administrator", async () => {
     const store = await openWithTable(createTable());
     await server().admin("SET GLOBAL read_only = 1");
