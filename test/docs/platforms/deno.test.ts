@@ -133,7 +133,10 @@ test("a Supabase function can import cron.ts once it maps croner", async () => {
   copySources(join(folder, "_shared/holdfast"));
   const { croner } = CONFIG.imports;
   writeFileSync(join(folder, "deno.json"), JSON.stringify({ imports: { croner } }));
-  writeFileSync(join(folder, "index.ts"), 'import { isOverdue } from "./_shared/holdfast/src/cron.ts"; console.log(isOverdue.name);');
+  writeFileSync(
+    join(folder, "index.ts"),
+    'import { isOverdue } from "./_shared/holdfast/src/cron.ts"; console.log(isOverdue.name);',
+  );
 
   expect(await installAndRun(folder, "run index.ts")).toContain("isOverdue");
 });
