@@ -1,5 +1,5 @@
 // A process may exit on the line after `close()`, which must therefore have reported every release that it gave up on.
-// test/core/manage/close.unit.test.ts has the main tests of `close()`.
+// test/core/manage/close.test.ts has the main tests of `close()`.
 import { describe, expect, test } from "vitest";
 import { createLocks, type Lease, type LockEvent } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";

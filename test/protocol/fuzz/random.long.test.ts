@@ -3,7 +3,7 @@ process.env.FUZZ_TIMES ??= "5";
 process.env.FUZZ_SEED ??= "random";
 
 await import("./arguments.test.ts");
-await import("./callbacks/callbacks.unit.test.ts");
+await import("./callbacks/callbacks.test.ts");
 await import("./replies.unit.test.ts");
 await import("./parsers.unit.test.ts");
 
