@@ -44,7 +44,7 @@ export async function expectOutageHandled(start: Start, url: string): Promise<vo
 }
 
 /** A daily expression that was due in this minute, so that no test meets its next due time. */
-export function dueToday(timeZone = "UTC", { hoursAgo = 0 } = {}): string {
+export function dueToday(timeZone = "UTC", hoursAgo = 0): string {
   const { minute, hour } = Temporal.Now.zonedDateTimeISO(timeZone).subtract({ hours: hoursAgo });
   return `${minute} ${hour} * * *`;
 }

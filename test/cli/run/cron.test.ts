@@ -190,7 +190,7 @@ test.concurrent("a rejected login fails without waiting", async () => {
 });
 
 test.concurrent("a call that comes long after its run exits with 2, and its message names flags", async () => {
-  const [name, cron] = [fresh(), dueToday("UTC", { hoursAgo: 2 })];
+  const [name, cron] = [fresh(), dueToday("UTC", 2)];
   const at = Date.now() - 7_200_000;
   await shared().send("SET", `result.qdb:${PREFIX}${name}`, `1 ={"cron":1,"runs":[[${at},1,${at}]]}`, "PX", "60000");
 

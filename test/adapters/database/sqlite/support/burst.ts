@@ -6,7 +6,7 @@ import { createLocks } from "../../../../../src/index.ts";
 
 const NAMES = Array.from({ length: 20 }, (_, index) => `${index}`);
 
-export const SOUND_BURST = { isShared: true, acquiredAgain: 0, lost: ["7"] };
+export const SOUND_BURST: object = { isShared: true, acquiredAgain: 0, lost: ["7"] };
 
 /** Acquires and releases many locks, one of which is stolen in between. It needs no test runner, so Bun can run it. */
 export async function runBurst(client: Client): Promise<typeof SOUND_BURST> {
