@@ -14,7 +14,7 @@ test("it states its cost, tests each client and each assumption, and removes onl
 
   expect(output).toMatch(/will bill roughly \d+ commands[\s\S]*^ok /m);
   for (const client of ["fetch", "subscribe", "@upstash/redis"]) expect(output).toContain(`ok   ${client}, ${FEW}`);
-  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(19);
+  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(18);
   expect(code).toBe(0);
   expect(await redis.send("DBSIZE")).toBe(1);
   expect(await redis.send("EXISTS", "lock:application")).toBe(1);
@@ -114,7 +114,7 @@ test("if it cannot remove its keys, it names them and still prints its totals", 
   rest.faults.next("quota", { when: ([name]) => name === "SCAN" });
   const { code, output } = await runLive(variables, "no such test");
 
-  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n19 passed, 1 failed\n$/);
+  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n18 passed, 1 failed\n$/);
   expect(code).toBe(1);
 });
 

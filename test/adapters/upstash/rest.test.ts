@@ -85,8 +85,8 @@ describe.concurrent.each(CALLERS)("%s, fence: %s", (caller, fence) => {
       for (const call of [() => lease.extend("60s"), () => lease.verify(), () => locks.query(lock.name)])
         await refused(call);
       expect(lease.held).toBe(true);
-      // The release is repeated without its receipt: as a compare-and-delete, and then as a script.
-      await refused(() => lease.release(), 3);
+      // The release is repeated without its receipt.
+      await refused(() => lease.release(), 2);
       expect(await locks.forceRelease(lock.name)).toBe(true);
     },
   );
