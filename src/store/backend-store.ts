@@ -111,6 +111,11 @@ export class BackendStore implements LockStore {
     const keepFor = request.keepFor?.() ?? 0;
     const recordTtl = settings.fence ? settings.recordTtl : undefined;
     const args = listArguments("release", { token, keepFor, recordTtl, receiptMode: receipt?.mode });
+    const releaseWithoutRecord = async () => (await this.runner.run(send, "release", [keys.lock], args)).outcome;
+
+    // Such a cleanup has no use for the record, whose refusal a Cluster client only passes on after its own retries.
+    const isUnfencedCleanup = request.purpose === "cleanup" && !settings.fence;
+    if (isUnfencedCleanup && this.transport.redisErrors !== false) return releaseWithoutRecord();
 
     try {
       const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
@@ -121,7 +126,7 @@ export class BackendStore implements LockStore {
       if (!lacksPermission(thrown) && !isSlotMoving(thrown)) throw thrown;
 
       // An ACL may forbid the record, and a moving slot may lack it. Without it, a lost lock cannot be explained.
-      const { outcome } = await this.runner.run(send, "release", [keys.lock], args);
+      const outcome = await releaseWithoutRecord();
       if (outcome !== "freed") throw thrown;
       return outcome;
     }

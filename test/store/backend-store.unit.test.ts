@@ -117,5 +117,6 @@ describe("the cleanup of a request that was in flight when the wait ended", () =
     await clock.advance(10_000);
 
     expect(await rival.query("x")).toMatchObject({ held: fence });
+    expect(network.calls.find(({ command }) => command === "release")?.keys).toHaveLength(fence ? 2 : 1);
   });
 });
