@@ -1,8 +1,8 @@
 import type { LockStore } from "../../backend/store.ts";
 import { settleAll } from "../settle-all.ts";
 
-/** More requests at once would time out while they wait for one of a distant database's connections. */
-const BATCH_SIZE = 64;
+/** One and a half batches are in flight. More requests would time out while they wait for a distant database's connections. */
+const BATCH_SIZE = 40;
 
 /**
  * Runs a request for each name of a list, and rejects with the first error once they have settled. One name's failure

@@ -12,7 +12,7 @@ describe.each<[string, (locks: Locks) => Promise<unknown>]>([
   ["forceRelease", (locks) => locks.forceRelease(SEATS)],
 ])("%s of a long list", (_, call) => {
   test.each([
-    { adapter: "without getMany", setUp: virtualLocksWithoutGetMany, atOnce: 64 },
+    { adapter: "without getMany", setUp: virtualLocksWithoutGetMany, atOnce: 40 },
     { adapter: "with getMany", setUp: virtualLocks, atOnce: SEATS.length },
   ])("sends $atOnce requests at a time $adapter", async ({ setUp, atOnce }) => {
     const { clock, locks, network } = setUp();
@@ -32,7 +32,7 @@ describe.each<[string, (locks: Locks) => Promise<unknown>]>([
 
     await clock.runUntilSettled(failsWith("BACKEND", call(locks)));
 
-    expect(new Set(network.calls.map(({ keys }) => keys[0])).size).toBe(64);
+    expect(new Set(network.calls.map(({ keys }) => keys[0])).size).toBe(40);
   });
 });
 
@@ -55,8 +55,8 @@ test("one failing name does not stop the later batches of forceRelease", async (
 });
 
 test.for([
-  { slow: 32, isStarted: true },
-  { slow: 33, isStarted: false },
+  { slow: 20, isStarted: true },
+  { slow: 21, isStarted: false },
 ])("with $slow slow names in a batch, the next one starts before they end: $isStarted", async ({ slow, isStarted }) => {
   const { clock, locks, network } = virtualLocksWithoutGetMany();
   network.treat = ({ nth }) => (nth <= slow ? { requestDelay: 1000 } : undefined);
@@ -64,6 +64,6 @@ test.for([
   const calling = locks.forceRelease(SEATS);
   await clock.advance(500);
 
-  expect(network.calls).toHaveLength(isStarted ? SEATS.length : 64);
+  expect(network.calls).toHaveLength(isStarted ? SEATS.length : 40);
   await clock.runUntilSettled(calling);
 });
