@@ -147,8 +147,7 @@ function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn 
   const repeats = earlierRepeats + 1;
   if (!schedule) return { scheduledAt, repeats };
 
-  const mayBringFix = schedule.isNew && !schedule.hasStarted;
-  const maxPause = mayBringFix && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
+  const maxPause = schedule.isNew && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
   return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats), maxPause) };
 }
 
