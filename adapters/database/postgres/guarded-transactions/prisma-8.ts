@@ -10,8 +10,8 @@ interface Prisma8Transaction extends Prisma8 {
 }
 
 /**
- * Prisma hides that PostgreSQL has turned its COMMIT into a rollback, and an unawaited statement can fail just before
- * that. So the callback gets a nested transaction, whose `tx` stops sending statements before the outer one commits.
+ * Prisma 8.0 hides that PostgreSQL has turned its COMMIT into a rollback, and an unawaited statement can fail just
+ * before that. So the callback gets a nested transaction, whose `tx` stops sending before the outer one commits.
  */
 export async function runInPrisma8(db: Prisma8, work: TransactionBody): Promise<unknown> {
   let failure: { error: unknown } | undefined;
