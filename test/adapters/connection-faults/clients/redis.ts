@@ -92,8 +92,8 @@ export const REDIS_CLIENTS: Entry[] = [
         credentials: { username, password },
         connectionBackoff: { numberOfRetries: 3, factor: 100, exponentBase: 2 },
         requestTimeout: connectTimeout,
-        // The default is too short for a busy machine.
-        advancedConfiguration: { connectionTimeout: connectTimeout },
+        // GLIDE does not retry its first connection, so a busy machine must not time that out.
+        advancedConfiguration: { connectionTimeout: 30_000 },
       });
       return { transport: command((args) => glide.customCommand(args)), close: () => glide.close() };
     },
