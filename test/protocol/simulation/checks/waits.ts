@@ -20,8 +20,8 @@ const RAREST = 5000;
 /** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
 const QUEUE_AFTER = 1000;
 
-/** For how long after a release a streak may keep its own client's callers out of the queue, in milliseconds. */
-const LONGEST_GAP = 1000;
+/** For how long after a release a streak may keep its own client's patient callers waiting, in milliseconds. */
+export const LONGEST_GAP = 1000;
 
 /** How long a caller with this `wait` may stay out of the queue behind its own client's loop, in milliseconds. */
 export const patienceOf = (wait: number): number => Math.min((wait - 10_000) / 2, 300_000);
