@@ -2,10 +2,13 @@ import type { Transport, Wakeups } from "../index.ts";
 import { createLocks } from "../index.ts";
 import { equal } from "./assert.ts";
 import type { Fixture, Scenario } from "./fixture.ts";
-import { startStopwatch, until } from "./time.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 /** On a slow machine, an adapter may give up on a subscription after this many milliseconds, less a timer's error. */
 const SUBSCRIBE_TIMEOUT = 1995;
+
+/** Nothing shows when an adapter has unsubscribed, so the test allows it this many milliseconds. */
+const UNSUBSCRIBE_TIME = 100;
 
 /** Waiters fall back to polling, so the other tests pass even if `listen` never works. */
 export function testNotifications(scenario: Scenario): void {
@@ -14,7 +17,7 @@ export function testNotifications(scenario: Scenario): void {
     if (!wakeups) return handOver(fixture);
 
     const failure = wakeups.independent
-      ? "listen() delivered no message after another listener of its channel had left, despite `independent`"
+      ? "listen() delivered no message after other listeners of its channel had left, despite `independent`"
       : "listen() delivered no message";
 
     // A waiter's own request can overtake the message, so one handover may not be enough.
@@ -43,10 +46,10 @@ function spyOn(wakeups: Wakeups): Spy {
       onMessage(message);
     };
     const elapsed = startStopwatch();
-    const subscription = wakeups.listen(channel, record, key);
+    const subscription = listenAfterAnother(wakeups, channel, record, key);
 
     const checked = subscription
-      .then(() => passSecondListener(wakeups, channel, key))
+      .then(() => passLaterListener(wakeups, channel, key))
       .catch((cause) => {
         if (elapsed() < SUBSCRIBE_TIMEOUT)
           throw new Error(`listen() must subscribe, but rejected with ${cause}`, { cause });
@@ -64,12 +67,24 @@ function spyOn(wakeups: Wakeups): Spy {
   return { wakeups: { listen }, messages, subscribed };
 }
 
-/** If the adapter claims that its listeners are independent, a second one comes and goes. */
-async function passSecondListener(wakeups: Wakeups, channel: string, key?: string): Promise<void> {
+/** If the adapter claims that its listeners are independent, this one joins another, which then leaves. */
+async function listenAfterAnother(
+  wakeups: Wakeups,
+  channel: string,
+  onMessage: (message: string) => void,
+  key?: string,
+): Promise<() => void> {
+  const unsubscribe = wakeups.independent ? await wakeups.listen(channel, () => {}, key) : undefined;
+  return wakeups.listen(channel, onMessage, key).finally(unsubscribe);
+}
+
+/** If the adapter claims that its listeners are independent, a later one comes and goes. */
+async function passLaterListener(wakeups: Wakeups, channel: string, key?: string): Promise<void> {
   if (!wakeups.independent) return;
 
   const unsubscribe = await wakeups.listen(channel, () => {}, key);
   unsubscribe();
+  await sleep(UNSUBSCRIBE_TIME);
 }
 
 /** Releases a lock that another client is waiting for. It bypasses `compose`, because a quorum never subscribes. */

@@ -21,8 +21,8 @@ export interface ConformanceOptions {
   /** The prefix for every key. The suite appends a random part for each run. @default "conformance:" */
   prefix?: string | undefined;
   /**
-   * Wraps a transport before it is passed to `createLocks`, as in `(one) => quorum([one])`. Some tests assume a single
-   * server, so they fail on a larger quorum.
+   * Wraps a transport before it is passed to `createLocks`, as in `(one) => quorum([one], { maxTtl: 0 })`. Some tests
+   * assume a single server, so they fail on a larger quorum.
    * @default the transport itself
    */
   compose?: ((transport: Transport) => Transport | Quorum) | undefined;
@@ -35,7 +35,7 @@ export interface ConformanceOptions {
   commands?: Commands | undefined;
   /**
    * The default for the `fair` option in all tests. The guarantees must hold with and without a wait queue, so run the
-   * suite once with each value. @default false
+   * suite once with each value, except on a quorum, which has none. @default false
    */
   fair?: boolean | undefined;
 }

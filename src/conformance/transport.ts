@@ -75,8 +75,8 @@ export function testTransport(scenario: Scenario): void {
     const replies: unknown[] = [];
     const recording: Transport = {
       set: (...request) => transport.set(...request),
-      async eval(...request) {
-        const reply = await transport.eval(...request);
+      eval(...request) {
+        const reply = transport.eval(...request);
         replies.push(reply);
         return reply;
       },
@@ -85,9 +85,9 @@ export function testTransport(scenario: Scenario): void {
     // Ignore the error, because the assertions below describe a bad reply more precisely.
     const query = open(recording).query("a");
     query.catch(() => {});
-    await until(() => replies.length, "no reply arrived");
+    await until(() => replies.length, "eval() was not called, or threw instead of returning a promise");
 
-    const [reply] = replies;
+    const reply = await replies[0];
     const shown = JSON.stringify(reply);
     ok(Array.isArray(reply), `eval() must return the script's array, but returned ${shown}`);
     const entries = reply.every((entry) => typeof entry === "string" || Number.isSafeInteger(entry));

@@ -39,6 +39,7 @@ const VALUE_UNCHANGED = "port: set stores the value unchanged, and eval reads it
 const ARRAYS = "port: eval returns arrays of strings and integers";
 
 const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, message: RegExp])[] = [
+  ["fails in eval", () => ({ eval: () => Promise.reject(new TypeError("a typo")) }), ARRAYS, /a typo/],
   [
     "ignores nx",
     (inner) => ({
@@ -245,17 +246,37 @@ test("an adapter passes although its first subscription times out", async () => 
 });
 
 /** Unsubscribing ends all listeners of the channel, like `unsubscribe(channel)` in node-redis. */
-function sharingSubscriptions(claims: Partial<Wakeups>): Transport {
+function sharingSubscriptions(claims: Partial<Wakeups>, send = (command: () => void) => command()): Transport {
   const inner = memory();
   const channels = new Map<string, (() => void)[]>();
   const listen: Wakeups["listen"] = async (channel, onMessage) => {
     const unsubscribe = await (inner.wakeups as Wakeups).listen(channel, onMessage);
     channels.set(channel, [...(channels.get(channel) ?? []), unsubscribe]);
-    return () => {
-      for (const each of channels.get(channel)?.splice(0) ?? []) each();
-    };
+    return () =>
+      send(() => {
+        for (const each of channels.get(channel)?.splice(0) ?? []) each();
+      });
   };
   return { set: inner.set, eval: inner.eval, wakeups: { listen, ...claims } };
+}
+
+/** Claims independent listeners, but only ever calls one of each channel. */
+function callingOneListener(choose: (listeners: Listener[]) => Listener | undefined): Transport {
+  const inner = memory();
+  const listeners: Listener[] = [];
+  const listen: Wakeups["listen"] = (channel, onMessage) => {
+    listeners.push({ channel, onMessage });
+    return (inner.wakeups as Wakeups).listen(channel, (message) => {
+      const chosen = choose(listeners.filter((each) => each.channel === channel));
+      if (chosen?.onMessage === onMessage) onMessage(message);
+    });
+  };
+  return { set: inner.set, eval: inner.eval, wakeups: { listen, independent: true } };
+}
+
+interface Listener {
+  channel: string;
+  onMessage(message: string): void;
 }
 
 test("an adapter that unsubscribes whole channels passes, as do its single flights", async () => {
@@ -263,8 +284,13 @@ test("an adapter that unsubscribes whole channels passes, as do its single fligh
   expect(await failures(() => transport, /^(port|locks|single flight):/, fullSuite)).toEqual([]);
 });
 
-test("the suite catches an adapter that wrongly claims independent listeners", async () => {
-  const transport = sharingSubscriptions({ independent: true });
+test.each<[string, () => Transport]>([
+  ["unsubscribes whole channels", () => sharingSubscriptions({ independent: true })],
+  ["does so after a round trip", () => sharingSubscriptions({ independent: true }, (run) => setTimeout(run, 20))],
+  ["ignores a further listener", () => callingOneListener((listeners) => listeners[0])],
+  ["replaces the earlier listener", () => callingOneListener((listeners) => listeners.at(-1))],
+])("the suite catches an adapter that claims independent listeners, but %s", async (_, createTransport) => {
+  const transport = createTransport();
   expect(await failures(() => transport)).toEqual([expect.stringMatching(/despite `independent`/)]);
 });
 

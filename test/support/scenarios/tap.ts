@@ -18,9 +18,6 @@ export interface Tap {
 
 export const passThrough: Interceptor = (request) => request();
 
-/** The request hangs forever. */
-export const neverRespond: Interceptor = () => new Promise(() => {});
-
 /** The request is executed, but its reply is lost. */
 export const loseReply: Interceptor = async (request) => {
   await request();
