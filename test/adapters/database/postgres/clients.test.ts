@@ -120,6 +120,16 @@ test("TypeORM: a rollback under typeorm-transactional does not undo an acquisiti
   });
 });
 
+test("a repository of TypeORM 0.3 is told to pass its DataSource", () => {
+  const repository = {
+    query() {},
+    createQueryBuilder() {},
+    manager: { connection: { options: { type: "postgres" } } },
+  };
+
+  expect(() => database(repository as never)).toThrow("needs TypeORM's DataSource");
+});
+
 test("transaction works in a test that pg-transactional-tests rolls back", async () => {
   expect(await runChild(process.execPath, "rolled-back-child.ts")).toEqual({ during: 2, after: 0 });
 });
