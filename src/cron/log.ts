@@ -22,9 +22,13 @@ function describeError(error: unknown): string {
   return parts.filter(Boolean).join(" ") || 'it threw an object without a message. Pass "onError" to see it.';
 }
 
-/** The application has not worded this message, and `fetch` quotes a whole URL or header in its own. */
+/**
+ * The application has not worded this message, and `fetch` repeats a whole URL or header in its own. Any part of those can
+ * be a secret, so everything goes that is quoted or may belong to a URL.
+ */
 function redactCause(message: string): string {
-  return redact(message).replace(/:\/\/\S*/g, (url) => url.replace(/\?.*/, "?…"));
+  const unquoted = redact(message).replace(/".*"/s, '"…"');
+  return unquoted.replace(/\S+/g, (word) => (/[/=@]/.test(word) ? "…" : word));
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");

@@ -254,7 +254,6 @@ describe("errors", () => {
   });
 
   const REFUSED = Object.assign(new AggregateError([]), { code: "ECONNREFUSED" });
-  const QUOTES_SECRETS = new TypeError('invalid "Bearer s3cret" for http://user:s3cret@example.test/a?key=s3cret');
   function countInvoices(): Error {
     return new TypeError("no rows");
   }
@@ -263,7 +262,6 @@ describe("errors", () => {
     { detail: "code", error: REFUSED, expected: "(code ECONNREFUSED)", day: 4 },
     { detail: "cause's code", error: new Error("no", { cause: REFUSED }), expected: "(cause: ECONNREFUSED)", day: 5 },
     { detail: "cause's message", error: new Error("no", { cause: FAILURE }), expected: "(cause: failed)", day: 6 },
-    { detail: "cause's URL", error: new Error("no", { cause: QUOTES_SECRETS }), expected: "@example.test/a?…", day: 8 },
     { detail: "first stack frame", error: countInvoices(), expected: "no rows at countInvoices (", day: 7 },
   ])("are logged with their $detail, but without their other members", async ({ error, expected, day }) => {
     const log = spyOnLog();
@@ -274,6 +272,25 @@ describe("errors", () => {
     await fleet.advanceTo(1.5 * HOUR);
 
     expect(log.mock.calls).toEqual([[expect.stringContaining(expected)]]);
+    expect(`${log.mock.calls}`).not.toContain("s3cret");
+  });
+
+  test.for([
+    { mistake: "a login in its URL", url: "http://user:s3cret@127.0.0.1/", day: 8 },
+    { mistake: "no base URL", url: "undefined/hooks/s3cret?key=s3cret", day: 9 },
+    { mistake: "a line break in a header", url: "http://127.0.0.1/", key: 'Basic s3cret\n"s3cret', day: 10 },
+  ])("are logged without the secret of a request with $mistake", async ({ url, key = "", day }) => {
+    const log = spyOnLog();
+    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + day * DAY);
+    fleet.add(() =>
+      Promise.try(() => new Request(url, { headers: { "x-api-key": key } })).catch((cause) => {
+        throw new Error("no report", { cause });
+      }),
+    );
+
+    await fleet.advanceTo(1.5 * HOUR);
+
+    expect(log.mock.calls).toEqual([[expect.stringMatching(/\(cause: .*(URL|header)/)]]);
     expect(`${log.mock.calls}`).not.toContain("s3cret");
   });
 
