@@ -22,8 +22,12 @@ export interface Occasion {
     readonly expression: Expression;
     /** Whether the schedule began after the due time. */
     readonly isNew: boolean;
+    /** Whether it has already started the run. */
+    readonly hasStarted: boolean;
     /** Whether it is too late to start the run, so that the call only reads the history. */
     readonly isLate: boolean;
+    /** How long after its due time a run may still start. */
+    readonly maxDelay: number;
   };
 }
 
@@ -32,6 +36,8 @@ export interface DueTime {
   readonly period: Period;
   /** When the schedule began, if that was after the due time. */
   readonly startupAt?: number;
+  /** Whether this schedule has already started the run. */
+  readonly hasStarted: boolean;
 }
 
 /** One call to `runScheduled`. */
@@ -52,9 +58,10 @@ const MIN_REPEATABLE_WAIT = 16 * MINUTE;
 const MAX_STARTUP_DELAY = 5 * MINUTE;
 
 export function occasionOfSchedule(due: DueTime, options: LoopSettings, now: number): Occasion {
-  const { period, startupAt } = due;
+  const { period, startupAt, hasStarted } = due;
   const { expression, repeatable, wait = Infinity } = options;
-  const deadline = Math.min(period.end, period.start + wait, period.start + MAX_AGE);
+  const maxDelay = Math.min(wait, MAX_AGE);
+  const deadline = Math.min(period.end, period.start + maxDelay);
   const isLate = now >= deadline || isEarlyForNext(period, now) || beganTooLate(due, options);
 
   // A shorter wait might not leave time for a round trip.
@@ -65,7 +72,7 @@ export function occasionOfSchedule(due: DueTime, options: LoopSettings, now: num
     repeatable,
     wait: timeLeft,
     period,
-    schedule: { expression, isNew, isLate },
+    schedule: { expression, isNew, hasStarted, isLate, maxDelay },
   };
 }
 

@@ -73,9 +73,12 @@ function findRun({ runs }: History, { time, period }: Occasion): Run | undefined
 }
 
 /** If an edit has moved the due time past the last run, that run is still the current one. */
-function findRunBeforeEdit(history: History, { occasion, now }: Call): Run | undefined {
+function findRunBeforeEdit(history: History, { occasion: { schedule }, now }: Call): Run | undefined {
   const { next = -Infinity } = history;
-  return occasion.schedule?.isNew && now < next ? findLastStart(history) : undefined;
+  if (!schedule?.isNew || now >= next) return undefined;
+
+  const run = findLastStart(history);
+  return run && now < run.scheduledAt + schedule.maxDelay ? run : undefined;
 }
 
 function mayStartAgain(run: Run, { occasion, isOwn }: Call): boolean {
@@ -147,7 +150,8 @@ function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn 
   const repeats = earlierRepeats + 1;
   if (!schedule) return { scheduledAt, repeats };
 
-  const maxPause = schedule.isNew && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
+  const mayBringFix = schedule.isNew && !schedule.hasStarted;
+  const maxPause = mayBringFix && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
   return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats), maxPause) };
 }
 

@@ -49,7 +49,7 @@ export interface JobOptions
    * again after a crash, a deploy or an error. Otherwise, a run counts once it has started.
    *
    * `schedule` keeps doing so within its `wait`. It leaves 10 seconds between the first two starts, and triples that each
-   * time. A new process may bring a fix, so up to the twelfth start, it waits for an hour at most.
+   * time. A new process may bring a fix, so up to the twelfth start, its first pause is an hour at most.
    * @default false
    */
   repeatable?: boolean | undefined;

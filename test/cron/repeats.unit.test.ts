@@ -146,6 +146,18 @@ test("a new process waits for an hour after the last start at most, but only onc
   expect(pausesOf(fleet).slice(7)).toEqual([21_871, 3600]);
 });
 
+test("a new process that has failed takes the whole pause after another's start", async () => {
+  const fleet = new Fleet(DAILY);
+  const old = fleet.add(fail);
+  await fleet.advanceTo(1.5 * HOUR);
+  await fleet.stop(old);
+
+  fleet.addMany(2, fail);
+  await fleet.advanceTo(DAY);
+
+  expect(pausesOf(fleet).slice(5)).toEqual([2430, 3600, 21_871]);
+});
+
 test("runScheduled repeats a run without a pause", async () => {
   const fleet = new Fleet(HOURLY);
   fleet.add(fail);

@@ -124,6 +124,20 @@ describe("after an edit", () => {
     expect(fleet.starts).toEqual([8 * 60]);
   });
 
+  test.for([
+    { limit: "`wait`", before: "0 8 * * *", after: { cron: "0 22 * * *", wait: "10m" }, deployAt: 22.1 * HOUR },
+    { limit: "32 days", before: "0 8 1 */3 *", after: { cron: "0 8 * * *" }, deployAt: 78 * DAY },
+  ] as const)("a failed run is left alone after $limit", async ({ before, after, deployAt }) => {
+    const fleet = new Fleet({ cron: before, repeatable: true }, Date.UTC(2027, 0, 1));
+    const old = fleet.add(fail);
+    await fleet.advanceTo(8 * HOUR + SECOND);
+    await fleet.stop(old);
+
+    await serve(fleet, deployAt, deployAt + MINUTE, after);
+
+    expect(fleet.starts).toEqual([8 * 60]);
+  });
+
   test("a due time is made up for once the old schedule would have been due", async () => {
     const fleet = new Fleet(AT_EIGHT);
 
