@@ -1,7 +1,7 @@
 // The axes of the parity table. Each combination must behave like plain `request` on one exclusive lock.
 import { runScheduled, schedule } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
-import type { AcquireOptions, Lease, Locks, RequestOptions } from "../../src/index.ts";
+import { type AcquireOptions, isLockError, type Lease, type Locks, type RequestOptions } from "../../src/index.ts";
 import { respond } from "../../src/respond.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { lockManager } from "../../src/web-locks.ts";
@@ -144,7 +144,11 @@ export const ENTRY_POINTS: Record<string, EntryPoint> = {
     // The first run is due in a millisecond, and the schedule stops after it.
     async call({ locks, options: { ifAvailable: _, ...options }, wait, work, scene }) {
       const errors: unknown[] = [];
+      const startupEndsAt = scene.clock.monotonic() + SECOND;
       function onError(error: unknown): void {
+        // A new schedule first looks for a missed run. In an outage, that read fails, and the run that is due follows.
+        if (isLockError(error, "BACKEND") && scene.clock.monotonic() <= startupEndsAt) return;
+
         errors.push(error);
         scene.abort();
       }
