@@ -1,5 +1,5 @@
 // The errors are those that each client throws. test/adapters/connection-faults has the real clients.
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { isDroppedConnection } from "../../../adapters/support/dropped-connection.ts";
 import { Resender } from "../../../adapters/support/resend.ts";
@@ -127,6 +127,33 @@ test("a crowd whose connections all drop leaves no resends for the next command"
   await Promise.all(Array.from({ length: 500 }, () => sendsOf(RESET, resender)));
 
   expect(await sendsOf(RESET, resender)).toBe(1);
+});
+
+describe("in a Worker", () => {
+  beforeEach(() => {
+    vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
+    return () => vi.unstubAllGlobals();
+  });
+
+  test("a command does not inherit the resends of an earlier crowd", async () => {
+    const resender = createResender();
+
+    await Promise.all(Array.from({ length: 20 }, () => resender.send(async () => "OK")));
+
+    expect(await sendsOf(RESET, resender)).toBe(4);
+  });
+
+  test("a response leaves a resend for each command that is still in flight", async () => {
+    const resender = createResender();
+    const { promise: dropped, reject: dropConnection } = Promise.withResolvers<string>();
+    const createCommand = () => vi.fn(async () => "OK").mockReturnValueOnce(dropped);
+    const crowd = Array.from({ length: 20 }, () => resender.send(createCommand()));
+
+    await resender.send(async () => "OK");
+    dropConnection(RESET);
+
+    expect(await Promise.all(crowd)).toEqual(Array(20).fill("OK"));
+  });
 });
 
 test("steady traffic whose connections all drop uses up the resends", async () => {
