@@ -14,7 +14,7 @@ export function isWorkerd(): boolean {
  * fail elsewhere. It is looked up this late because the first use of `process` takes 7 ms of a free Worker's 10.
  */
 export function waitUntilInWorkerd(promise: Promise<unknown>): void {
-  const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
-  const workers = process?.getBuiltinModule?.("cloudflare:workers") as WorkersModule | undefined;
+  const { process: nodeCompat } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
+  const workers = nodeCompat?.getBuiltinModule?.("cloudflare:workers") as WorkersModule | undefined;
   workers?.waitUntil(promise);
 }
