@@ -7,8 +7,8 @@ import {
   type V4WorkerOptions,
 } from "miniflare";
 
-/** The compatibility date in the manual and the examples. The workerd of Cloudflare's Vitest plugin must accept it too. */
-export const DOCUMENTED_DATE = "2026-12-22";
+/** The compatibility date in the manual and the examples. Cloudflare's Vite and Vitest plugins must accept it too. */
+export const DOCUMENTED_DATE = "2026-12-15";
 
 /** The latest compatibility date that the installed workerd supports. */
 export const LATEST_DATE = "2026-12-25";
