@@ -4,6 +4,8 @@ import { redact } from "../backend/redact.ts";
 import { printLine } from "../core/default-log.ts";
 import type { Job } from "./job.ts";
 
+const PLAIN_WORD = /^(\p{L}[\p{L}.'-]*|\d{1,5})[.,:;]?$/u;
+
 export function logError({ context, keys: { name } }: Job, error: unknown): void {
   const backendText = isLockError(error, "BACKEND") ? Object(error.cause).message : undefined;
   const message = `Scheduled job ${JSON.stringify(name)} failed: ${describeError(error)}`;
@@ -24,11 +26,12 @@ function describeError(error: unknown): string {
 
 /**
  * The application has not worded this message, and `fetch` repeats a whole URL or header in its own. Any part of those can
- * be a secret, so everything goes that is quoted or may belong to a URL.
+ * be a secret, so the message ends at the first word that is not plain text or a small number.
  */
 function redactCause(message: string): string {
-  const unquoted = redact(message).replace(/".*"/s, '"…"');
-  return unquoted.replace(/\S+/g, (word) => (/[/=@]/.test(word) ? "…" : word));
+  const words = redact(message).match(/\S+/g) ?? [];
+  const end = words.findIndex((word) => !PLAIN_WORD.test(word));
+  return (end < 0 ? words : [...words.slice(0, end), "…"]).join(" ");
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");

@@ -277,6 +277,8 @@ describe("errors", () => {
 
   test.for([
     { mistake: "a login in its URL", url: "http://user:s3cret@127.0.0.1/", day: 8 },
+    { mistake: "a space in its password", url: "http://user:my s3cret word@127.0.0.1/", day: 11 },
+    { mistake: "a key in place of its URL", url: "sk_s3cret", day: 12 },
     { mistake: "no base URL", url: "undefined/hooks/s3cret?key=s3cret", day: 9 },
     { mistake: "a line break in a header", url: "http://127.0.0.1/", key: 'Basic s3cret\n"s3cret', day: 10 },
   ])("are logged without the secret of a request with $mistake", async ({ url, key = "", day }) => {
@@ -290,7 +292,7 @@ describe("errors", () => {
 
     await fleet.advanceTo(1.5 * HOUR);
 
-    expect(log.mock.calls).toEqual([[expect.stringMatching(/\(cause: .*(URL|header)/)]]);
+    expect(log.mock.calls).toEqual([[expect.stringMatching(/\(cause: .*(URL|Headers)/)]]);
     expect(`${log.mock.calls}`).not.toContain("s3cret");
   });
 
