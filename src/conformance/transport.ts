@@ -72,22 +72,21 @@ export function testTransport(scenario: Scenario): void {
   );
 
   scenario("eval returns arrays of strings and integers", async ({ transport, open }) => {
-    const replies: unknown[] = [];
+    const settled: Promise<unknown>[] = [];
     const recording: Transport = {
       set: (...request) => transport.set(...request),
       eval(...request) {
-        const reply = transport.eval(...request);
-        replies.push(reply);
-        return reply;
+        const response = Promise.resolve().then(() => transport.eval(...request));
+        return response.finally(() => settled.push(response));
       },
     };
 
     // Ignore the error, because the assertions below describe a bad reply more precisely.
     const query = open(recording).query("a");
     query.catch(() => {});
-    await until(() => replies.length, "eval() was not called, or threw instead of returning a promise");
+    await until(() => settled.length, "no reply arrived");
 
-    const reply = await replies[0];
+    const reply = await settled[0];
     const shown = JSON.stringify(reply);
     ok(Array.isArray(reply), `eval() must return the script's array, but returned ${shown}`);
     const entries = reply.every((entry) => typeof entry === "string" || Number.isSafeInteger(entry));

@@ -40,6 +40,7 @@ const ARRAYS = "port: eval returns arrays of strings and integers";
 
 const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, message: RegExp])[] = [
   ["fails in eval", () => ({ eval: () => Promise.reject(new TypeError("a typo")) }), ARRAYS, /a typo/],
+  ["hangs in eval", () => ({ eval: () => new Promise(() => {}) }), ARRAYS, /no reply arrived/],
   [
     "ignores nx",
     (inner) => ({
