@@ -135,18 +135,25 @@ describe("in a Worker", () => {
     return () => vi.unstubAllGlobals();
   });
 
-  test("a command does not inherit the resends of an earlier crowd", async () => {
+  test.for([
+    { ending: "responses", command: async () => "OK" },
+    { ending: "errors", command: () => Promise.reject(new Error("503")) },
+  ])("a command does not inherit the resends of a crowd that ended with $ending", async ({ command }) => {
     const resender = createResender();
 
-    await Promise.all(Array.from({ length: 20 }, () => resender.send(async () => "OK")));
+    await Promise.allSettled(Array.from({ length: 20 }, () => resender.send(command)));
 
     expect(await sendsOf(RESET, resender)).toBe(4);
   });
 
-  test("a response leaves a resend for each command that is still in flight", async () => {
+  test("a response leaves two resends for each command that is still in flight", async () => {
     const resender = createResender();
     const { promise: dropped, reject: dropConnection } = Promise.withResolvers<string>();
-    const createCommand = () => vi.fn(async () => "OK").mockReturnValueOnce(dropped);
+    const createCommand = () =>
+      vi
+        .fn(async () => "OK")
+        .mockReturnValueOnce(dropped)
+        .mockRejectedValueOnce(RESET);
     const crowd = Array.from({ length: 20 }, () => resender.send(createCommand()));
 
     await resender.send(async () => "OK");
