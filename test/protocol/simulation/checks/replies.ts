@@ -16,12 +16,14 @@ export function checkReply(witness: Witness, message: Message, value: unknown): 
   // Without faults, no reply to a renewal is late, so the client must act on each one. After NOSCRIPT the adapter
   // resends the script within the same timeout.
   const took = timeline.now - message.sentAt + (message.command[0] === "EVAL" ? 2 * plan.trip : 0);
-  for (const holding of witness.holdings) {
-    if (holding.client !== client || holding.token.id !== token.slice(0, 23)) continue;
+  const own = [...witness.holdings].filter((each) => each.client === client && each.token.id === token.slice(0, 23));
+  for (const holding of own) {
     if (took > Math.min(client.plan.commandTimeout, holding.ttl / 3) / 1.01 - 1) continue;
     timeline.after(0, () => {
       // A lease only reports its first loss, which may have been that `close` stopped it.
       if (holding.isStopped && !holding.lease.held) return;
+      // If the token was restored twice, the response only reaches the lease that asked.
+      if (own.some(({ ended }) => ended === "lost")) return;
       if (!holding.ended && holding.wasHeld && !holding.token.releaseSent)
         witness.fail("signalBeforeExpiry", `${holding.token.label} continues after the response ${value[0]}`);
     });
