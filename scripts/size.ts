@@ -9,7 +9,7 @@ import { build, type OutputFile } from "esbuild";
  * The maximum size in gzipped bytes of a bundle with `createLocks` and the Upstash adapter. It is the largest size that
  * rounds to the manual's figure, so change them together.
  */
-const BUDGET = 52_549;
+const BUDGET = 52_449;
 
 const ENTRY = `
   import { createLocks } from "./dist/index.js";

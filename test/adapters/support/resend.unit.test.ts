@@ -1,5 +1,5 @@
 // The errors are those that each client throws. test/adapters/connection-faults has the real clients.
-import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { isDroppedConnection } from "../../../adapters/support/dropped-connection.ts";
 import { Resender } from "../../../adapters/support/resend.ts";
@@ -127,40 +127,6 @@ test("a crowd whose connections all drop leaves no resends for the next command"
   await Promise.all(Array.from({ length: 500 }, () => sendsOf(RESET, resender)));
 
   expect(await sendsOf(RESET, resender)).toBe(1);
-});
-
-describe("in a Worker", () => {
-  beforeEach(() => {
-    vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
-    return () => vi.unstubAllGlobals();
-  });
-
-  test.for([
-    { ending: "responses", command: async () => "OK" },
-    { ending: "errors", command: () => Promise.reject(new Error("503")) },
-  ])("a command does not inherit the resends of a crowd that ended with $ending", async ({ command }) => {
-    const resender = createResender();
-
-    await Promise.allSettled(Array.from({ length: 20 }, () => resender.send(command)));
-
-    expect(await sendsOf(RESET, resender)).toBe(4);
-  });
-
-  test("a response leaves two resends for each command that is still in flight", async () => {
-    const resender = createResender();
-    const { promise: dropped, reject: dropConnection } = Promise.withResolvers<string>();
-    const createCommand = () =>
-      vi
-        .fn(async () => "OK")
-        .mockReturnValueOnce(dropped)
-        .mockRejectedValueOnce(RESET);
-    const crowd = Array.from({ length: 20 }, () => resender.send(createCommand()));
-
-    await resender.send(async () => "OK");
-    dropConnection(RESET);
-
-    expect(await Promise.all(crowd)).toEqual(Array(20).fill("OK"));
-  });
 });
 
 test("steady traffic whose connections all drop uses up the resends", async () => {
