@@ -8,8 +8,6 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import type { JsonTestResults } from "vitest/node";
 import { AREAS, findAreasAt, isQuickFile } from "../test/areas.ts";
-import { readCatalog } from "../test/protocol/mutants/catalog.ts";
-import { withMissingKiller } from "../test/protocol/mutants/killers.ts";
 import { SEED_RANGES } from "../test/protocol/simulation/seed-ranges.ts";
 import { missingPrograms } from "../test/support/install/prerequisites.ts";
 import { shareRedis } from "../test/support/servers/redis.ts";
@@ -194,7 +192,6 @@ const LONG: Step[] = [
   simulation("loops", "--from", "8000000", "--seeds", "6000"),
   { name: "soak, in which nothing grows", area: "redis", run: ["./test/protocol/soak/main.ts", "120"] },
 ];
-const mutants: Step = { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report", shown: true };
 
 /** The duration in seconds of each step and each vitest file, by name. */
 const times = { parts: new Map<string, number>(), files: new Map<string, number>() };
@@ -234,20 +231,7 @@ function readVitest(report: JsonTestResults): Counts {
     failed += unfinished.length;
     notes.push(...unfinished);
   }
-
-  const missingKillers = describeMissingKillers(report);
-  return { passed, failed: failed + missingKillers.length, notes: [...notes, ...missingKillers] };
-}
-
-/** A test that kills a mutant must not be renamed unnoticed, because only `npm run test:long` runs the mutants. */
-function describeMissingKillers(report: JsonTestResults): string[] {
-  // A killer may be in any file that `--all` runs, and vitest's options can leave files out.
-  if (!isEverything || long || vitestArgs.length > 0) return [];
-
-  return withMissingKiller(readCatalog(), report.testResults).map(
-    ({ name, killer }) =>
-      `the mutant ${name} has lost its killer, so update test/protocol/mutants/catalog.txt: ${killer}`,
-  );
+  return { passed, failed, notes };
 }
 
 const total = { passed: 0, failed: 0 };
@@ -404,8 +388,6 @@ async function runAreas(): Promise<void> {
   if (!long) await runAll(CHECKS.filter(isChosen), 2);
   // One at a time, because a starved test on a real clock can fail.
   await runAll((long ? LONG.map((step) => ({ ...step, shown: true })) : TIMED).filter(isChosen), 1);
-  // Their killers are in every area.
-  if (long && isEverything) await run(mutants);
   if (wholeAreas.length === 0) return;
 
   printSlowest("parts", 4);

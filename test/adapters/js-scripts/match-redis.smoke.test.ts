@@ -5,28 +5,21 @@ import { fuzz } from "../../support/random/fuzz.ts";
 
 afterAll(close);
 
-// On a busy machine, these take longer than the mutation runner allows by default.
-const SLOW = { timeout: 120_000 };
-
-test.each(OF_MEMORY)("random runs %s", SLOW, (_, runPorts, runs) => fuzz(500, runs, (run) => compare(runPorts, run)));
+test.each(OF_MEMORY)("random runs %s", (_, runPorts, runs) => fuzz(500, runs, (run) => compare(runPorts, run)));
 
 // Fewer runs, because a Durable Object executes the same ports as the memory adapter and only its storage differs.
-test.each(OF_AN_OBJECT)("random runs %s", SLOW, (_, runPorts, runs) =>
-  fuzz(100, runs, (run) => compare(runPorts, run)),
-);
+test.each(OF_AN_OBJECT)("random runs %s", (_, runPorts, runs) => fuzz(100, runs, (run) => compare(runPorts, run)));
 
 test.each(Object.entries(REPEATED_RELEASES))(
   "a repeated release gives the same results in memory and in Redis if it %s",
-  SLOW,
   (_, steps) => compare(inMemory, steps),
 );
 
 test.each(Object.entries(REPEATED_TAKEOVERS))(
   "a repeated takeover gives the same results in memory and in Redis if its token is %s",
-  SLOW,
   (_, steps) => compare(inMemory, steps),
 );
 
-test.each(Object.entries(LISTS))("a list gives the same results in memory and in Redis if it %s", SLOW, (_, steps) =>
+test.each(Object.entries(LISTS))("a list gives the same results in memory and in Redis if it %s", (_, steps) =>
   compare(inMemory, steps),
 );

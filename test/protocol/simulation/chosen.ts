@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { readCatalog } from "./mutants/catalog.ts";
 import type { Plan } from "./planner/plan.ts";
 import { planOf } from "./planner/planner.ts";
 
 /** The file that choose.ts writes, with one line per run. */
 export const CHOSEN: URL = new URL("chosen.txt", import.meta.url);
-const CATALOG = new URL("../mutants/catalog.txt", import.meta.url);
 
 /** Builds a plan from the options of `npm run simulate`. `offset` is added to the seed. */
 export function planOfOptions(options: string, offset = 0): Plan {
@@ -23,10 +23,10 @@ export function planOfOptions(options: string, offset = 0): Plan {
   return planOf(Number(values.seed) + offset, { ...values, regime, stores: Number(values.stores) });
 }
 
-/** The options of each run in `npm test -- core`: those in chosen.txt and those that kill a mutant. */
+/** The options of the runs in chosen.txt, and of those that kill a mutant, which must pass without it. */
 export function chosenWorlds(): Set<string> {
   return new Set([
     ...(readFileSync(CHOSEN, "utf8").match(/^--.*/gm) ?? []),
-    ...(readFileSync(CATALOG, "utf8").match(/(?<=^> simulation: \S+ ).*/gm) ?? []),
+    ...readCatalog().map(({ options }) => options),
   ]);
 }
