@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    # Leaves out test/workers/frozen-workerd, the examples, which have no lock files, and bench, whose versions
+    # Leaves out frozen-workerd and oldest-deno, the examples, which have no lock files, and bench, whose versions
     # belong to the published results.
     directories:
       - /

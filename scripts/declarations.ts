@@ -26,7 +26,7 @@ interface Declaration {
 
 function emitDeclarations(folder: string): void {
   const tsc = ["node_modules/typescript/bin/tsc", "--project", "tsconfig.source.json"];
-  // `npm test` checks the types.
+  // `npm run lint` checks the types.
   const options = ["--noCheck", "--noEmit", "false", "--emitDeclarationOnly", "--rootDir", ".", "--outDir", folder];
   execFileSync(process.execPath, [...tsc, ...options], { stdio: "inherit" });
 }

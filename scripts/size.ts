@@ -5,11 +5,10 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build, type OutputFile } from "esbuild";
 
-/**
- * The maximum size in gzipped bytes of a bundle with `createLocks` and the Upstash adapter. It is the largest size that
- * rounds to the manual's figure, so change them together.
- */
-const BUDGET = 52_449;
+/** The gzipped size of `createLocks` and the Upstash adapter that the README and the two benchmark pages state. */
+const STATED_KILOBYTES = 52;
+/** The largest size in bytes that rounds to it. */
+const BUDGET = STATED_KILOBYTES * 1000 + 499;
 
 const ENTRY = `
   import { createLocks } from "./dist/index.js";

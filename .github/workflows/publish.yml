@@ -11,18 +11,19 @@ jobs:
     container: node:26-bookworm
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: node scripts/release-check.ts "$GITHUB_REF_NAME"
       # The tests get MongoDB from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - run: npm test -- --all
+      - run: npm run check
+      - run: npm test -- --mode all
       # Finds out what JSR would reject before npm has the version, which cannot be undone.
       - run: test/package/runtimes/node_modules/.bin/deno publish --dry-run --allow-dirty
       - run: npm pack --ignore-scripts
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: package
           path: holdfast-*.tgz
@@ -37,10 +38,10 @@ jobs:
       contents: read
       id-token: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: package
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # This job runs no code from the repository or its dependencies, which is why the script is inline.
@@ -72,8 +73,8 @@ jobs:
       contents: read
       id-token: write
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # Deno resolves the optional peer dependency from node_modules.

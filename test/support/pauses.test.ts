@@ -22,7 +22,7 @@ test("PAUSE_EVERY_MS pauses the process of a test repeatedly", async () => {
   await writeFile(join(project, "test/core/probe.unit.test.ts"), PROBE);
 
   const vitest = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", join(ROOT, "vitest.config.ts")];
-  const options = ["--root", project, "--project=core", "--globals", "--reporter=json", "--outputFile=report.json"];
+  const options = ["--root", project, "--globals", "--reporter=json", "--outputFile=report.json"];
   const env = { ...process.env, PAUSE_EVERY_MS: "200" };
   await runCommand(process.execPath, [...vitest, ...options], { cwd: project, env });
 

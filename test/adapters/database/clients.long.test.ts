@@ -1,4 +1,4 @@
-// Runs the whole conformance suite with every client, and more concurrent callers than `npm test -- --all` does.
+// Runs the whole conformance suite with every client, and more concurrent callers than `npm test -- --mode all` does.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { POSTGRES, SQLITE } from "../../support/drivers/sql-clients.ts";
 import { type PostgresServer, startPostgres } from "../../support/servers/postgres.ts";

@@ -1,4 +1,4 @@
-// Runs the whole conformance suite with every client and server version. For most clients, `npm test -- --all` runs only the short form.
+// Runs the whole conformance suite with every client and server version. For most clients, `npm test -- --mode all` runs only the short form.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -99,7 +99,7 @@ export function install(example: string, folder: string, whole = false): void {
       for (const path of ["package.json", "dist"]) cpSync(join(root, path), join(to, path), { recursive: true });
     } else if (!whole && dependency !== "wrangler") {
       const from = SOURCES.map((source) => join(source, dependency)).find(existsSync);
-      if (!from) throw new Error(`${dependency} is not installed: npm test -- --all installs test/examples.`);
+      if (!from) throw new Error(`${dependency} is not installed: npm test -- --mode all installs test/examples.`);
       mkdirSync(dirname(to), { recursive: true });
       symlinkSync(from, to, "junction");
     }

@@ -73,25 +73,38 @@ test.each<[string, Files]>([
   await expect(setUp(await checkoutWith(changes))).rejects.toThrow("installing dependencies");
 });
 
-test.each([
-  ["--all", / install redis.* openssl curl\n0 passed, 1 failed\n/],
-  ["workers", / install redis(-server)?\n0 passed, 1 failed\n/],
-  ["./test/workers/", / install redis(-server)?\n0 passed, 1 failed\n/],
-])(
-  "%s fails before it installs or runs anything if a server is missing, and names those it needs",
-  async (arg, end) => {
-    const env = { PATH: await emptyFolder() };
-    await expect(run(root, process.execPath, ["scripts/test.ts", arg], env)).rejects.toThrow(end);
-  },
-);
+const runVitest = (args: string[], env: Record<string, string> = {}) =>
+  run(root, process.execPath, ["node_modules/vitest/vitest.mjs", ...args], env);
 
-test.each(["src/core", "test/core/missing", "cor"])("%s is refused, because it has no tests", async (arg) => {
-  await expect(run(root, process.execPath, ["scripts/test.ts", arg])).rejects.toThrow(`no tests at "${arg}"`);
+/** A machine without Redis, apt-get or Docker. */
+async function createBareMachine(): Promise<Record<string, string>> {
+  const folder = await emptyFolder();
+  return { PATH: folder, XDG_CACHE_HOME: folder, REDIS_URL: "" };
+}
+
+test.each([
+  ["--project=redis", / install redis.* openssl\n/],
+  ["test/workers/", / install redis(-server)?\n/],
+])("--mode all %s fails if a server is missing, and names those it needs", async (arg, advice) => {
+  await expect(runVitest(["run", "--mode=all", arg], await createBareMachine())).rejects.toThrow(advice);
+});
+
+test("the quick run has the smoke files, unless it cannot get a Redis, and then says so", async () => {
+  const withRedis = await runVitest(["list", "--filesOnly"]);
+  const withoutRedis = await runVitest(["list", "--filesOnly"], await createBareMachine());
+
+  expect(withRedis).toContain(".smoke.test.ts");
+  expect(withoutRedis).toContain(".unit.test.ts");
+  expect(withoutRedis).not.toContain(".smoke.test.ts");
+  expect(withoutRedis).toContain("Found no Redis");
+});
+
+test("a misspelled mode is refused, instead of passing as the quick run", async () => {
+  await expect(runVitest(["list", "--filesOnly", "--mode=al"])).rejects.toThrow('Unknown mode "al"');
 });
 
 test("each test file belongs to exactly one area, and each area has a job in the workflow", async () => {
-  const list = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly"];
-  const runs = ["", "1"].map((HOLDFAST_LONG) => run(root, process.execPath, list, { HOLDFAST_LONG }));
+  const runs = ["all", "long"].map((mode) => runVitest(["list", "--filesOnly", "--mode", mode]));
   const listed = (await Promise.all(runs)).join("").match(/test\/\S+/g);
   const files = globSync("test/**/*.test.ts", { cwd: root, exclude: ["**/node_modules"] });
   expect(listed?.sort()).toEqual(files.sort());

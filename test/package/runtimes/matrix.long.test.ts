@@ -1,10 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { test } from "vitest";
+import { expectScriptToPass } from "../../support/processes/script.ts";
 
-test("the suite passes in every runtime with every adapter that works there", { timeout: 3_600_000 }, async () => {
-  // It prints one line per runtime, and inherits HOLDFAST_LONG.
-  const matrix = spawn(process.execPath, [fileURLToPath(new URL("run.ts", import.meta.url))], { stdio: "inherit" });
-  expect(await once(matrix, "close")).toEqual([0, null]);
-});
+test("the suite passes in every runtime with every adapter that works there", { timeout: 3_600_000 }, ({ signal }) =>
+  expectScriptToPass(`${import.meta.dirname}/run.ts`, [], signal),
+);

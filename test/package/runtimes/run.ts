@@ -1,7 +1,7 @@
-// Runs the same suite against the built package in every runtime of list.ts, two at a time, and prints a line for each.
+// Runs the same suite in every runtime of list.ts, two at a time, and prints a line for each.
 // Positional arguments select runtimes, and `--write` updates the table in test/package/runtimes/README.md instead. With
 // HOLDFAST_LONG=1, each runtime runs every test that it supports.
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -12,7 +12,7 @@ import type { Group, Report } from "./suite/environment.ts";
 import { tableIsCurrent, writeTable } from "./table.ts";
 
 const { values, positionals } = parseArgs({
-  options: { write: { type: "boolean" }, json: { type: "string" } },
+  options: { write: { type: "boolean" } },
   allowPositionals: true,
 });
 
@@ -112,6 +112,5 @@ if (values.write) {
     );
   if (chosen.length === 0) total.failed++;
   console.log(`runtimes: ${total.passed} passed, ${total.failed} failed`);
-  if (values.json) writeFileSync(values.json, JSON.stringify(total));
   process.exitCode = total.failed > 0 ? 1 : 0;
 }

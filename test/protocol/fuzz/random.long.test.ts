@@ -1,4 +1,4 @@
-/** Tries twenty times as many inputs as `--all`, with a random seed. Use the printed seed to reproduce a failure. */
+/** Tries twenty times as many inputs as `--mode all`, with a random seed. Use the printed seed to reproduce a failure. */
 process.env.FUZZ_TIMES ??= "5";
 process.env.FUZZ_SEED ??= "random";
 

@@ -3,7 +3,7 @@ import { runCommand } from "../processes/command.ts";
 import { findOnPath } from "./apt.ts";
 import { installedWithConda, installWithConda } from "./conda.ts";
 
-export const MONGOD_ADVICE: string =
+const MONGOD_ADVICE =
   "These tests need MongoDB. Put mongod on PATH, or install micromamba (https://mamba.readthedocs.io) " +
   "or Docker, with which the tests download it.";
 
@@ -11,7 +11,7 @@ export function installedMongod(): string | undefined {
   return findOnPath("mongod") ?? installedWithConda("mongodb", "mongod");
 }
 
-export async function canGetMongod(): Promise<boolean> {
+async function canGetMongod(): Promise<boolean> {
   if (installedMongod() ?? findOnPath("micromamba")) return true;
   return runCommand("docker", ["info"]).then(
     () => true,

@@ -5,7 +5,7 @@ const SEED =
   process.env.FUZZ_SEED === "random" ? Math.floor(Math.random() * 2 ** 31) : Number(process.env.FUZZ_SEED ?? 1);
 
 const DEFAULT_TIMES = process.env.HOLDFAST_SHORT === "1" ? 0.05 : 0.25;
-/** `FUZZ_TIMES=10` runs 40 times as many cases as `npm test -- --all`. */
+/** `FUZZ_TIMES=10` runs 40 times as many cases as `npm test -- --mode all`. */
 const TIMES = Number(process.env.FUZZ_TIMES ?? DEFAULT_TIMES);
 
 if (process.env.FUZZ_SEED === "random") console.log(`FUZZ_SEED=${SEED}`);

@@ -102,7 +102,7 @@ addEventListener("fetch", (event) => event.respondWith(handle(event.request, eve
 /** Starts the routes in edge-runtime. A call resolves after its waitUntil promises, and clients cannot disconnect. */
 export async function startEdgeRuntime(rest: Rest): Promise<Pick<Isolate, "send">> {
   const initialCode = await bundle(FUNCTION, { format: "iife", define: { REST: rest } });
-  // Only `npm test -- --all` installs this package.
+  // Only `npm test -- --mode all` installs this package.
   const { EdgeRuntime } = await import("edge-runtime");
   const runtime = new EdgeRuntime({ initialCode });
   async function answer(route: string, order: Order): Promise<Answer> {

@@ -42,7 +42,7 @@ async function runTwice(name: string, open: Open, serverUrl: string): Promise<un
 
 /** Registers a test for each client. They all wait at the same time. */
 export function testIdleConnections(serverUrl: string, { recommended, unprotected }: IdleClients): void {
-  describe.runIf(process.platform === "linux")("behind a NAT that forgets idle connections", () => {
+  describe("behind a NAT that forgets idle connections", () => {
     const outcomes = new Map<string, unknown>();
     beforeAll(async () => {
       const clients = Object.entries({ ...recommended, ...unprotected });

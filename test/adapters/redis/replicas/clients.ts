@@ -41,5 +41,5 @@ export const CLIENTS: Record<Kind, (url: string) => Promise<Client>> = {
   "node-redis 6": overNodeRedis,
 };
 
-/** `npm test -- --all` uses the latest version of each client, and `npm run test:long` all of them. */
+/** `npm test -- --mode all` uses the latest version of each client, and `npm run test:long` all of them. */
 export const KINDS = (process.env.HOLDFAST_LONG ? Object.keys(CLIENTS) : ["ioredis 6", "node-redis 6"]) as Kind[];

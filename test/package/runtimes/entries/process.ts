@@ -3,7 +3,7 @@ import { runAll } from "../suite/runner.ts";
 import { connectTcp } from "../suite/tcp.ts";
 
 /**
- * Runs the suite in Node.js or Bun, with every adapter. The process must exit by itself, so a leaked timer or socket
+ * Runs the suite in Node.js, Bun or Deno, with every adapter. The process must exit by itself, so a leaked timer or socket
  * keeps it alive until the launcher times out.
  */
 async function inProcess(): Promise<void> {
@@ -11,7 +11,8 @@ async function inProcess(): Promise<void> {
   const tcp = await connectTcp(place.redisUrl);
   const results = await runAll(place, { using: () => import(place.using ?? ""), tcp });
   await tcp.close();
-  const report: Report = { version: process.versions.bun ?? process.versions.node, results };
+  const { bun, deno, node } = process.versions;
+  const report: Report = { version: bun ?? deno ?? node, results };
   process.stdout.write(`\n${JSON.stringify(report)}\n`);
 }
 

@@ -3,7 +3,7 @@
 //
 // No caller may get a result that is based on older data than it asked for or that was deleted before its call, and no
 // finished call may still hold the lock. Nor may a caller get the failure of a run that began before its call.
-// This simulation is part of `npm test -- --all`.
+// This simulation is part of `npm test -- --mode all`.
 import { isLockError, type Lease } from "../../../../src/index.ts";
 import { deleteResult, SingleFlightError, singleFlight } from "../../../../src/single-flight.ts";
 import { type Random, randomOf } from "../world/random.ts";

@@ -25,7 +25,7 @@ interface Built {
 async function built(extension: string): Promise<Built> {
   const load = async (entry: string) => {
     const file = new URL(`../../dist/${entry}.${extension}`, import.meta.url);
-    if (!existsSync(file)) throw new Error("There is no dist: run npm run build, or npm test, which does.");
+    if (!existsSync(file)) throw new Error("dist is missing. Run npm test -- --mode all, which builds first.");
     return extension === "cjs" ? require(fileURLToPath(file)) : import(file.href);
   };
   const names = ["index", "memory", "otel", "diagnostics", "testing"];
