@@ -5,9 +5,7 @@ import type { Transport } from "../../src/api/transport.ts";
 import { FLIGHT_STORE } from "../../src/protocol/flight-scripts.ts";
 import { STORE_RESULT } from "../../src/protocol/lock-scripts.ts";
 import { isHistoryValue } from "../../src/protocol/stored-result.ts";
-
-// Both clients need this global too. It is declared because Deno checks this file with the project's own types.
-declare const Buffer: { from(text: string): Uint8Array };
+import { getNodeGlobal } from "./node-globals.ts";
 
 const PLACEHOLDER = { value: () => "?" };
 
@@ -30,7 +28,7 @@ function storesSecret(script: string, args: string[]): boolean {
 
 /** A result is the last argument of its script. The clients send a Buffer's bytes without converting it to text. */
 function hideResult(args: string[]): string[] {
-  const bytes = Buffer.from(args.at(-1) ?? "");
+  const bytes = getNodeGlobal("Buffer").from(args.at(-1) ?? "");
   Object.defineProperties(bytes, { toString: PLACEHOLDER, toJSON: PLACEHOLDER });
 
   // Nothing between here and the client reads this argument.

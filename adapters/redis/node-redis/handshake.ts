@@ -4,10 +4,8 @@ import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import type { CommandKind, SendCommand } from "../../support/command.ts";
 import { nextTurn } from "../../support/timers.ts";
 import { showsMissingLock } from "../missing-lock.ts";
+import { getNodeGlobal } from "../node-globals.ts";
 import { isSentinel, type NodeRedisClient, type NodeRedisSentinel, STRING_REPLIES } from "./client.ts";
-
-// node-redis needs this global too. It is declared because Deno checks this file with the project's own types.
-declare function setImmediate(callback: () => void): unknown;
 
 interface Client extends NodeRedisClient {
   /** A wrapper or a test double may lack it. */
@@ -85,7 +83,7 @@ async function checkHandshake(client: Client, reply: Promise<unknown>, kind: Com
 
 /** A timer would admit a second holder, because the client's next connection can be ready by the time it fires. */
 function waitForImmediate(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => getNodeGlobal("setImmediate")(resolve));
 }
 
 function failedHandshakeError(): Error {

@@ -4,10 +4,10 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import jsr from "../../../../jsr.json" with { type: "json" };
+import { OLDEST_DENO } from "../../../support/processes/executables.ts";
 import { place, project } from "./main.ts";
 
 const root = join(import.meta.dirname, "../../../..");
-const deno = join(import.meta.dirname, "../oldest-deno/node_modules/.bin/deno");
 
 for (const folder of ["src", "adapters"]) {
   cpSync(join(root, folder), join(project, "holdfast", folder), { recursive: true });
@@ -31,4 +31,4 @@ const env = {
   DENO_DIR: join(project, "oldest-deno"),
   DENO_NO_UPDATE_CHECK: "1",
 };
-execFileSync(deno, ["run", ...flags, "process.mjs"], { cwd: project, env, stdio: "inherit" });
+execFileSync(OLDEST_DENO, ["run", ...flags, "process.mjs"], { cwd: project, env, stdio: "inherit" });
