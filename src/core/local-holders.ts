@@ -11,6 +11,12 @@ const CHECK_INTERVAL = 1000;
 /** If the lock stays free for more than this share of a hold, polls find it free often enough. */
 const GAP_SHARE = 1 / 4;
 
+/** Every poller with the default `retry` finds a lock that stays free for this long. */
+const LONGEST_GAP = 1000;
+
+/** For how long after a release patient callers leave the lock to the loop. A loop that takes longer has paused. */
+const YIELD_AFTER_RELEASE = 50;
+
 /** The age from which a streak is a loop. A handover costs more commands, which a short batch should not pay. */
 const LOOP_AGE = 2000;
 
@@ -33,6 +39,8 @@ interface Turn {
   readonly grantedAt: number;
   /** The first grant of its streak, which may be its own. Undefined if this holder cannot be part of one. */
   readonly streakBeganAt: number | undefined;
+  /** What it has left of the previous gap. Its own gap is longer by that, so that a short hold does not end a streak. */
+  readonly unusedGap: number;
   /** When a caller last checked that the holder still has its lock. */
   checkedAt?: number;
 }
@@ -42,8 +50,10 @@ interface Gap {
   readonly from: number;
   readonly until: number;
   readonly streakBeganAt: number;
-  /** Whether another call is likely, because that turn has followed an earlier one. */
+  /** Whether another call is likely, because that turn or its call has followed an earlier turn. */
   readonly expectsCall: boolean;
+  /** Whether a call has started within it. */
+  isClaimed?: boolean;
 }
 
 /**
@@ -72,17 +82,19 @@ export class LocalHolders {
 
   add(holder: LocalHolder, now: number): void {
     const { lock } = holder.claim.keys;
-    this.#turnByLock.set(lock, { holder, grantedAt: now, streakBeganAt: this.#findStreakStart(holder, now) });
+    const gap = this.#gapByLock.get(lock);
+    const streakBeganAt = this.#findStreakStart(holder, gap, now);
+    const unusedGap = gap && gap.streakBeganAt === streakBeganAt ? gap.until - now : 0;
+    this.#turnByLock.set(lock, { holder, grantedAt: now, streakBeganAt, unusedGap });
     this.#gapByLock.delete(lock);
   }
 
-  #findStreakStart({ claim, settings, calledAt }: LocalHolder, now: number): number | undefined {
+  #findStreakStart({ settings, calledAt }: LocalHolder, gap: Gap | undefined, now: number): number | undefined {
     const { transport } = this.#store;
     // With pub/sub, every release hands the lock over, and a quorum has no wait queue.
     if (!transport || transport.wakeups) return undefined;
     if (settings.fair !== undefined || settings.isShared || calledAt === undefined) return undefined;
 
-    const gap = this.#gapByLock.get(claim.keys.lock);
     return gap && isWithin(gap, calledAt) && isWithin(gap, now) ? gap.streakBeganAt : now;
   }
 
@@ -95,30 +107,40 @@ export class LocalHolders {
     this.#beginGap(lock, turn);
   }
 
-  #beginGap(lock: string, { holder, grantedAt, streakBeganAt }: Turn): void {
+  #beginGap(lock: string, { holder, grantedAt, streakBeganAt, unusedGap }: Turn): void {
     if (streakBeganAt === undefined) return;
 
     const from = this.#clock.monotonic();
+    const until = from + Math.min(GAP_SHARE * (from - grantedAt) + unusedGap, LONGEST_GAP);
     const expectsCall = streakBeganAt < grantedAt || isTagged(holder.claim.token);
-    this.#gapByLock.set(lock, { from, until: from + GAP_SHARE * (from - grantedAt), streakBeganAt, expectsCall });
+    this.#gapByLock.set(lock, { from, until, streakBeganAt, expectsCall });
     if (this.#gapByLock.size > MAX_GAPS) this.#gapByLock.delete(this.#gapByLock.keys().next().value as string);
+  }
+
+  /** Returns whether a call is the first within a gap, as that of a pool's worker is after its own release. */
+  claimGap(lock: string, calledAt: number): boolean {
+    const gap = this.#gapByLock.get(lock);
+    if (!gap || gap.isClaimed || !isWithin(gap, calledAt)) return false;
+
+    gap.isClaimed = true;
+    return true;
   }
 
   /** Whether a call is the next one of a loop, so that its release has to hand the lock over. */
   continuesLoop(lock: string, { fair }: Settings, calledAt: number): boolean {
     const gap = this.#gapByLock.get(lock);
-    if (!gap || fair === false) return false;
+    // Even an immediate call after one long hold is often chance, and its tag would make every waiter pay.
+    if (!gap?.expectsCall || fair === false) return false;
     return isWithin(gap, calledAt) && calledAt - gap.streakBeganAt >= LOOP_AGE;
   }
 
-  /** Whether this instance holds the lock with a loop's tag, or is between two holds of a streak. */
+  /** Whether this instance holds the lock with a loop's tag, or has only just released it in a streak. */
   isKeptByLoop(lock: string, now: number): boolean {
     const turn = this.#findTurn(lock);
     if (turn) return turn.streakBeganAt !== undefined && isTagged(turn.holder.claim.token);
 
-    // The streak may have ended, and the gap after a long hold would then leave the lock idle.
     const gap = this.#gapByLock.get(lock);
-    return !!gap?.expectsCall && now < Math.min(gap.until, gap.from + CHECK_INTERVAL);
+    return !!gap?.expectsCall && now < Math.min(gap.until, gap.from + YIELD_AFTER_RELEASE);
   }
 
   /**

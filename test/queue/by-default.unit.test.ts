@@ -98,6 +98,20 @@ describe("a polling caller", () => {
     await served();
   });
 
+  test.for([
+    { limit: 1, after: 500 },
+    { limit: 2, after: 1000 },
+  ])("with a wait of 2 seconds and a limit of $limit joins it after $after ms", async ({ limit, after }) => {
+    const options = { limit, wait: 2000, retry: () => 100 };
+    const { all, served } = await waited(after - 50, "shared subscription", "polling", options);
+    expect(all.queued()).toHaveLength(0);
+
+    await all.clock.advance(200);
+
+    expect(all.queued()).toHaveLength(1);
+    await served();
+  });
+
   test.each([5, 50])(
     "in a queue of %i is served in order, within one polling interval plus 25 ms per waiter",
     async (count) => {

@@ -12,7 +12,8 @@ const HOLD = 300;
 interface Loop {
   names?: string | string[];
   options?: AcquireOptions;
-  hold?: number;
+  /** In milliseconds. The loop cycles through a list. */
+  hold?: number | number[];
   /** The time between two calls, in milliseconds. */
   pause?: number;
 }
@@ -20,13 +21,15 @@ interface Loop {
 /** Runs until the test ends or `stop` is called. `tags` says whether each hold so far had a tag. */
 function startLoop({ clock, locks }: VirtualLocks, { names = "x", options = {}, hold = HOLD, pause }: Loop = {}) {
   const tags: boolean[] = [];
+  const holds = [hold].flat();
   let isStopped = false;
 
   async function run(): Promise<void> {
     while (!isStopped) {
       await locks.request(names, options, ({ token }) => {
+        const duration = holds[tags.length % holds.length] as number;
         tags.push(isTagged(token.replace("list:", "")));
-        return sleep(clock, hold);
+        return sleep(clock, duration);
       });
       if (pause) await sleep(clock, pause);
     }
@@ -44,6 +47,16 @@ function startLoop({ clock, locks }: VirtualLocks, { names = "x", options = {}, 
 /** Resolves to how long a call waits for "x", in milliseconds. */
 function measureWait({ clock }: VirtualLocks, locks: Locks, options: AcquireOptions = {}): Promise<number> {
   return clock.runUntilSettled(locks.request("x", options, startStopwatch(clock)));
+}
+
+/** Leaves a streak that has continued once. */
+async function holdTwice({ clock, locks }: VirtualLocks, hold: number, names: Loop["names"] = "x"): Promise<void> {
+  await clock.runUntilSettled(locks.request(names, () => sleep(clock, hold)));
+  await clock.runUntilSettled(locks.request(names, () => sleep(clock, hold)));
+}
+
+function isNextCallTagged({ locks }: VirtualLocks, options: AcquireOptions = {}): Promise<boolean> {
+  return locks.request("x", options, ({ token }) => isTagged(token));
 }
 
 describe("a polling caller gets its turn", () => {
@@ -84,6 +97,22 @@ describe("a polling caller gets its turn", () => {
     expect(await measureWait(all, all.locks)).toBeLessThan(3500);
   });
 
+  test("from a loop in which every second hold is short", async () => {
+    const all = virtualLocks();
+    startLoop(all, { hold: [1000, 4], pause: 2 });
+    await all.clock.advance("3s");
+
+    expect(await measureWait(all, all.rival)).toBeLessThan(2500);
+  });
+
+  test("within a wait of less than a second", async () => {
+    const all = virtualLocks();
+    startLoop(all, { hold: 100 });
+    await all.clock.advance("3s");
+
+    expect(await measureWait(all, all.rival, { wait: 700 })).toBeLessThan(600);
+  });
+
   test("unless the loop has fair: false", async () => {
     const all = virtualLocks();
     startLoop(all, { options: { fair: false } });
@@ -115,6 +144,38 @@ describe("a streak", () => {
     expect(tags.at(-1)).toBe(isLoop);
   });
 
+  test.for([
+    { pause: 1000, isLoop: true },
+    { pause: 1001, isLoop: false },
+  ])("with $pause ms between holds of 8 seconds is a loop: $isLoop", async ({ pause, isLoop }) => {
+    const all = virtualLocks();
+    const { tags } = startLoop(all, { hold: 8000, pause });
+
+    await all.clock.advance("30s");
+
+    expect(tags.at(-1)).toBe(isLoop);
+  });
+
+  test("gets no tag until it has continued once", async () => {
+    const all = virtualLocks();
+    const { tags } = startLoop(all, { hold: 3000 });
+
+    await all.clock.advance("7s");
+
+    expect(tags).toEqual([false, false, true]);
+  });
+
+  test("keeps its tag after it has let a caller in", async () => {
+    const all = virtualLocks();
+    const { tags } = startLoop(all, { hold: 3000 });
+    await all.clock.advance("7s");
+
+    await all.clock.runUntilSettled(all.rival.request("x", () => sleep(all.clock, 2000)));
+    await all.clock.advance("8s");
+
+    expect(tags.slice(2)).toEqual([true, true, true, true]);
+  });
+
   test("does not form if each grant takes longer than that", async () => {
     const all = virtualLocks();
     all.network.treat = ({ command }) => (command === "acquire" ? { requestDelay: 76 } : undefined);
@@ -126,54 +187,77 @@ describe("a streak", () => {
   });
 
   test("is not continued by a call that was already waiting", async () => {
-    const { clock, locks } = virtualLocks();
+    const all = virtualLocks();
+    const { clock, locks } = all;
     const work = () => sleep(clock, 1500);
 
     await clock.runUntilSettled(Promise.all([1, 2].map(() => locks.request("x", { retry: () => 10 }, work))));
 
-    expect(await locks.request("x", ({ token }) => isTagged(token))).toBe(false);
+    expect(await isNextCallTagged(all)).toBe(false);
   });
 
   test("gives no tag to a call with fair: false", async () => {
-    const { clock, locks } = virtualLocks();
-    await clock.runUntilSettled(locks.request("x", () => sleep(clock, 3000)));
+    const all = virtualLocks();
+    await holdTwice(all, 1500);
 
-    expect(await locks.request("x", { fair: false }, ({ token }) => isTagged(token))).toBe(false);
+    expect(await isNextCallTagged(all, { fair: false })).toBe(false);
   });
 
   test("is forgotten once a thousand other names have been released", async () => {
-    const { clock, locks } = virtualLocks();
-    await clock.runUntilSettled(locks.request("x", () => sleep(clock, 3000)));
+    const all = virtualLocks();
+    await holdTwice(all, 1500);
     const others = Array.from({ length: 1000 }, (_, index) => `item:${index}`);
 
-    await locks.request(others, () => {});
+    await all.locks.request(others, () => {});
 
-    expect(await locks.request("x", ({ token }) => isTagged(token))).toBe(false);
+    expect(await isNextCallTagged(all)).toBe(false);
   });
 });
+
+/**
+ * Makes the call of a pool's worker that has just released "x" in a streak, and lets `loop` overtake it. `waited` resolves
+ * to how long that call waits, in milliseconds.
+ */
+async function overtakeWorker(all: VirtualLocks, options: AcquireOptions, loop: Loop = {}, { idleFor = 0 } = {}) {
+  const { clock, locks, network } = all;
+  await holdTwice(all, 1500, loop.names);
+  await clock.advance(idleFor);
+
+  network.treat = () => ({ requestDelay: 10 });
+  const waited = locks.request(loop.names ?? "x", options, startStopwatch(clock));
+  await clock.advance(1);
+  network.treat = () => undefined;
+  return { waited, ...startLoop(all, loop) };
+}
 
 describe("a patient caller behind its own instance's loop", () => {
   test("sends no poll after its first, not even between two holds", async () => {
     const all = virtualLocks();
-    const { tags } = startLoop(all, { pause: 70 });
-    await all.clock.advance("3s");
+    const { tags } = await overtakeWorker(all, { wait: "10m" }, { pause: 45 });
 
-    void all.locks.request("x", { wait: "10m" }, () => {});
     await all.clock.advance("25s");
 
-    expect(all.network.sent("acquire") + all.network.sent("queue-acquire")).toBe(tags.length + 1);
+    const earlierHolds = 2;
+    expect(all.network.sent("acquire") + all.network.sent("queue-acquire")).toBe(earlierHolds + tags.length + 1);
+  });
+
+  test("finds the lock in a longer pause", async () => {
+    const all = virtualLocks();
+    const { waited } = await overtakeWorker(all, { wait: "10m" }, { hold: 1000, pause: 240 });
+
+    expect(await all.clock.runUntilSettled(waited)).toBeLessThan(20_000);
   });
 
   test.for([
-    { wait: 30_000, patience: 10_000 },
-    { wait: Infinity, patience: 300_000 },
-  ])("with a wait of $wait ms joins the queue after $patience ms", async ({ wait, patience }) => {
+    { names: "x", wait: 30_000, patience: 10_000 },
+    { names: ["w", "x"], wait: 30_000, patience: 10_000 },
+    { names: "x", wait: Infinity, patience: 300_000 },
+  ])("for $names with a wait of $wait ms joins the queue after $patience ms", async ({ names, wait, patience }) => {
     const all = virtualLocks();
-    startLoop(all);
-    await all.clock.advance("3s");
-
     // With its own `retry`, it sends every poll, and so sees the tag.
-    const waited = await measureWait(all, all.locks, { wait, retry: () => 490 });
+    const worker = await overtakeWorker(all, { wait, retry: () => 490 }, { names });
+
+    const waited = await all.clock.runUntilSettled(worker.waited);
 
     expect(waited).toBeGreaterThan(patience);
     expect(waited).toBeLessThan(patience + 2000);
@@ -181,30 +265,57 @@ describe("a patient caller behind its own instance's loop", () => {
 
   test("gets the lock soon after the loop's end, however long its holds were", async () => {
     const all = virtualLocks();
-    const loop = startLoop(all, { hold: 60_000, options: { ttl: "10m" } });
+    const { waited, stop } = await overtakeWorker(all, { wait: "10m" }, { hold: 60_000, options: { ttl: "10m" } });
     await all.clock.advance("90s");
-    const call = all.locks.request("x", { wait: "10m" }, () => all.clock.monotonic());
 
-    await loop.stop();
-    const endedAt = all.clock.monotonic();
+    await stop();
 
-    expect((await all.clock.runUntilSettled(call)) - endedAt).toBeLessThanOrEqual(2000);
+    expect(await all.clock.runUntilSettled(waited)).toBeLessThan(120_000 + 1100);
   });
 });
 
-test("a patient caller joins the queue at once behind another instance's loop", async () => {
-  const all = virtualLocks();
-  startLoop(all);
-  await all.clock.advance("3s");
+describe("a call with a long wait is not patient", () => {
+  test.for([["x"], ["w", "x"]].map((names) => ({ names })))(
+    "for $names if it starts during a hold",
+    async ({ names }) => {
+      const all = virtualLocks();
+      startLoop(all);
+      await all.clock.advance(3100);
 
-  expect(await measureWait(all, all.rival, { wait: "10m" })).toBeLessThan(2000);
-});
+      const call = all.locks.request(names, { wait: "10m" }, startStopwatch(all.clock));
 
-test("a patient polling caller joins the queue behind its own instance's loop with pub/sub", async () => {
-  const all = virtualLocks();
-  all.network.wakeups = all.store.wakeups;
-  startLoop(all);
-  await all.clock.advance("3s");
+      expect(await all.clock.runUntilSettled(call)).toBeLessThan(3500);
+    },
+  );
 
-  expect(await measureWait(all, all.locks, { wait: "10m", fair: false })).toBeLessThan(2000);
+  test("if it is the second one after a hold", async () => {
+    const all = virtualLocks();
+    await holdTwice(all, 1500);
+    startLoop(all);
+
+    expect(await measureWait(all, all.locks, { wait: "10m" })).toBeLessThan(2000);
+  });
+
+  test("if the gap after the last hold is over", async () => {
+    const all = virtualLocks();
+    const { waited } = await overtakeWorker(all, { wait: "10m" }, {}, { idleFor: 1001 });
+
+    expect(await all.clock.runUntilSettled(waited)).toBeLessThan(3500);
+  });
+
+  test("behind another instance's loop", async () => {
+    const all = virtualLocks();
+    await holdTwice(all, 1500);
+    startLoop({ ...all, locks: all.rival });
+
+    expect(await measureWait(all, all.locks, { wait: "10m" })).toBeLessThan(3500);
+  });
+
+  test("with pub/sub, even if it polls", async () => {
+    const all = virtualLocks();
+    all.network.wakeups = all.store.wakeups;
+    const { waited } = await overtakeWorker(all, { wait: "10m", fair: false });
+
+    expect(await all.clock.runUntilSettled(waited)).toBeLessThan(2000);
+  });
 });
