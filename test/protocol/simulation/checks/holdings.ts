@@ -84,3 +84,8 @@ export function isTaken({ holdings }: Witness, { lease, token }: Holding): boole
   if (token.evicted || namesOf(lease).length === 1) return !!token.evicted;
   return [...holdings].some((each) => each.lease === lease && !!each.token.evicted);
 }
+
+/** The other locks of a lost multi-key lease stay held until they expire. */
+export function lockEndOf({ endedAt = Infinity, ended, lease, ttl }: Holding): number {
+  return ended === "lost" && namesOf(lease).length > 1 ? endedAt + ttl : endedAt;
+}

@@ -8,6 +8,8 @@ import type { Client } from "../application/client.ts";
 import { labelOf } from "../world/command.ts";
 import type { Execution, Message } from "../world/network.ts";
 import type { Server } from "../world/server.ts";
+import type { Holding } from "./facts.ts";
+import { lockEndOf } from "./holdings.ts";
 import { type Company, companyOf, idOf, listPermitExpiries } from "./lock-state.ts";
 import { Pacing } from "./pacing.ts";
 import { isQueued, PLACE_TTL } from "./queue.ts";
@@ -17,14 +19,20 @@ import type { Witness } from "./witness.ts";
 const HEARTBEAT = 1000;
 const RAREST = 5000;
 
-/** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
+/**
+ * How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders.
+ * An exclusive caller waits for a quarter of its `wait` if that is less.
+ */
 const QUEUE_AFTER = 1000;
 
 /** For how long after a release a streak may keep its own client's patient callers waiting, in milliseconds. */
-export const LONGEST_GAP = 1000;
+export const YIELD_AFTER_RELEASE = 50;
+
+/** A call can only be patient if it starts within this many milliseconds after a hold of its own client. */
+const LONGEST_GAP = 1000;
 
 /** How long a caller with this `wait` may stay out of the queue behind its own client's loop, in milliseconds. */
-export const patienceOf = (wait: number): number => Math.min((wait - 10_000) / 2, 300_000);
+export const patienceOf = ({ wait = 10_000 }: Pick<Caller, "wait">): number => Math.min((wait - 10_000) / 2, 300_000);
 
 /** A request that does not join the queue, and its repeats. */
 interface Poll {
@@ -42,12 +50,17 @@ interface Caller {
   fair: boolean;
   ttl: number;
   renew: boolean;
-  /** In milliseconds. None by default. */
-  patience?: number;
+  /** Its `wait` option, in milliseconds. */
+  wait?: number;
+}
+
+interface Call extends Caller {
+  /** On its client's running clock. */
+  calledAt: number;
 }
 
 /** A call's wait for one of its locks. Times are in simulation time, and `Infinity` means never. */
-interface Wait extends Caller {
+interface Wait extends Call {
   lock: string;
   pacing: Pacing;
   /** When it began, on its client's monotonic clock. */
@@ -81,7 +94,7 @@ interface Wait extends Caller {
 export class Waits {
   readonly #witness: Witness;
   /** The calls that have not ended, by label. */
-  readonly #callers = new Map<string, Caller>();
+  readonly #callers = new Map<string, Call>();
   /** The latest wait of each call for each lock. */
   readonly #all = new Map<string, Wait>();
   readonly #byToken = new Map<string, Wait>();
@@ -104,17 +117,18 @@ export class Waits {
 
   /** Starts a call for one lock. */
   begin(caller: Caller, lock: string): Wait {
-    this.beginCall(caller);
-    return this.#beginWait(caller, lock);
+    return this.#beginWait(this.beginCall(caller), lock);
   }
 
   /** A multi-key call only starts its wait for a lock with a request for that lock alone. */
-  beginCall(caller: Caller): void {
-    this.#callers.set(caller.label, caller);
+  beginCall(caller: Caller): Call {
+    const call = { ...caller, calledAt: caller.client.clock.running() };
+    this.#callers.set(caller.label, call);
     if (caller.fair) this.fairLabels.add(caller.label);
+    return call;
   }
 
-  #beginWait(caller: Caller, lock: string): Wait {
+  #beginWait(caller: Call, lock: string): Wait {
     const { label, client } = caller;
     const wait: Wait = {
       ...caller,
@@ -228,19 +242,28 @@ export class Waits {
 
     const waited = now - wait.began;
     if (!starves || this.#witness.requests.thieves.has(wait.label)) return;
+
+    const queueAfter = kind === "acquire" ? Math.min(QUEUE_AFTER, (wait.wait ?? Infinity) / 4) : QUEUE_AFTER;
     if (kind === "acquire" && this.#mayYieldToLoop(wait, waited)) this.#witness.count("loop: a patient caller polled");
-    else wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
+    else wait.mustQueue ||= waited > queueAfter + this.#slack(client);
   }
 
-  /** Whether it is still patient, and its own polling client holds the lock without `fair`, or has just done so. */
-  #mayYieldToLoop({ client, lock, patience = 0 }: Wait, waited: number): boolean {
-    if (waited >= patience || client.plan.listens) return false;
+  /**
+   * Whether it has followed a hold of its own polling client and is still patient, and that client holds the lock without
+   * `fair`, or has just done so.
+   */
+  #mayYieldToLoop(wait: Wait, waited: number): boolean {
+    const { client, lock, calledAt } = wait;
+    if (waited >= patienceOf(wait) || client.plan.listens) return false;
 
-    const gapBeganAt = client.clock.running() - LONGEST_GAP - this.#slack(client);
-    return [...this.#witness.holdings].some(
-      ({ client: holder, token, endedAt = Infinity }) =>
-        holder === client && token.lock === lock && !this.fairLabels.has(token.label) && endedAt > gapBeganAt,
+    const own = [...this.#witness.holdings].filter(
+      (each) => each.client === client && each.token.lock === lock && !this.fairLabels.has(each.token.label),
     );
+    const hasEndedWithin = (ms: number, time: number) => (holding: Holding) =>
+      lockEndOf(holding) > time - ms - this.#slack(client);
+    const earlier = own.filter(({ endedAt = Infinity }) => endedAt <= calledAt);
+    if (!earlier.some(hasEndedWithin(LONGEST_GAP, calledAt))) return false;
+    return own.some(hasEndedWithin(YIELD_AFTER_RELEASE, client.clock.running()));
   }
 
   executed({ message, server, reply, companyAfter }: Execution): void {

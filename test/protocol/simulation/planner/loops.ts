@@ -33,7 +33,7 @@ function planLoop(plan: Plan, random: Random): Take[] {
   return Array.from({ length: LOOP_DURATION / hold }, () => ({ ...take, ...list }));
 }
 
-/** A caller with one of the two longer waits is patient. */
+/** A caller with one of the two longer waits can be patient. */
 function planTake({ names: [name = ""] }: Plan, random: Random, hold: number): Take {
   return {
     do: random.pick(["acquire", "request"]),
