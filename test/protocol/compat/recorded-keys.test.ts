@@ -8,6 +8,7 @@ import { expectRecorded, expectRecordedReceipt } from "../../support/stores/form
 import type { RecordedRelease } from "../../support/stores/record.ts";
 import first from "./released/redis-1.json" with { type: "json" };
 import second from "./released/redis-2.json" with { type: "json" };
+import third from "./released/redis-3.json" with { type: "json" };
 import { withStoppedClock } from "./stopped-clock.ts";
 
 const TTL = 600_000;
@@ -17,7 +18,7 @@ const server = await startRedis();
 const redis = new Redis(server.url);
 afterAll(() => redis.quit().finally(server.stop));
 
-test.for([first, second])("the recorded keys keep their meaning in Redis: recording %$", async (recorded) => {
+test.for([first, second, third])("the recorded keys keep their meaning in Redis: recording %$", async (recorded) => {
   const { time, strings, sortedSets, leases, release, additions } = recorded;
   await redis.flushall();
   for (const [key, value] of Object.entries(strings)) await redis.set(key, value, "PX", TTL);
