@@ -26,5 +26,6 @@ export function withFlagNames(message: string, overrides: Record<string, string>
   const names = new Map(Object.entries({ ...FLAG_BY_OPTION, ...overrides }));
   return message
     .replace(QUOTED_OPTION, (quoted, option) => names.get(option) ?? quoted)
+    .replace('To repeat a failed run, pass "repeatable": true', "To run the job by hand, use request()")
     .replace(/\b(use|with) request\(\)/, "$1 holdfast run without --cron");
 }

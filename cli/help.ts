@@ -54,10 +54,10 @@ starts. To follow a failover, keep --timeout below a third of --ttl, and lower
 if you increase --grace. With --replicas, keep --ttl at 18s or more.
 
 With --cron, your scheduler starts run on every machine. One runs COMMAND for
-the latest due time, and the others exit with 0, even if COMMAND fails. Only
-exit code 0 finishes the run. --wait defaults to 1m, and also covers a server
-that is down when run starts. A call that comes long after its run has started
-exits with 2, because the scheduler then does not match --cron.
+the latest due time, and the others exit with 0. Only exit code 0 finishes the
+run, and a call after any other end exits with 2. So does one that comes long
+after its run has started, because the scheduler then does not match --cron.
+--wait defaults to 1m, and also covers a server that is down when run starts.
 
 run forwards signals, except SIGINT on a terminal, where Ctrl-C reaches COMMAND
 directly. When COMMAND exits, run terminates the processes that it has left

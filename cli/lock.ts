@@ -43,7 +43,7 @@ export async function lock(
     } catch (error) {
       // The user never received the token, so they cannot release the lock themselves.
       let isReleased = true;
-      if (lease) isReleased = await releaseUnused(lease, session);
+      if (lease) isReleased = await releaseUnused({ lease }, session);
 
       if (error instanceof InterruptedError) return exitOfSignal(error.signal);
       const code = isReleased ? EXIT.refused : EXIT.unreachable;

@@ -1,4 +1,5 @@
 import type { Lease } from "holdfast";
+import type { Turn } from "./run/scheduled.ts";
 import type { Session } from "./session.ts";
 import { INTERRUPTED_TIMEOUT, listenForInterrupt } from "./signals.ts";
 
@@ -9,7 +10,7 @@ import { INTERRUPTED_TIMEOUT, listenForInterrupt } from "./signals.ts";
 export async function tryRelease(
   lease: Lease,
   timeout: number,
-  beforeRelease?: () => Promise<unknown>,
+  beforeRelease?: () => unknown,
 ): Promise<boolean | undefined> {
   // Verify first, because a release cannot detect a deleted lock if the backend refuses its receipt.
   const verifyAndRelease = () =>
@@ -38,8 +39,8 @@ export async function tryRelease(
 }
 
 /** Releases a lease that will not be used, and tells the user if that fails. Resolves to whether it succeeded. */
-export async function releaseUnused(lease: Lease, { timeout, reportUnreleased }: Session): Promise<boolean> {
-  const hasResponded = (await tryRelease(lease, timeout)) !== undefined;
+export async function releaseUnused({ lease, end }: Turn, { timeout, reportUnreleased }: Session): Promise<boolean> {
+  const hasResponded = (await tryRelease(lease, timeout, () => end?.("failed"))) !== undefined;
   if (!hasResponded) reportUnreleased(lease.name);
   return hasResponded;
 }

@@ -15,7 +15,7 @@ import { readLoopOptions, readOverdueOptions, readTriggerOptions } from "./cron/
 import { hasFinishedSince } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
 import { takeName } from "./cron/taken-names.ts";
-import { MAX_AGE } from "./cron/time.ts";
+import { clamp, HOUR, lengthOf, MAX_AGE, MINUTE } from "./cron/time.ts";
 import type {
   AtOption,
   CronOption,
@@ -112,8 +112,9 @@ export function schedule(
  * @throws {LockBackendError} if the backend did not respond within `wait`, or rejected the command. The job has not run,
  *   but its start may be recorded, so that only a `repeatable` call runs it.
  * @throws {LockClosedError} if `close()` was called before the run began to start, even with a `grace`.
- * @throws {LockOptionsError} if the name, an option or the job's result is invalid, if the history contradicts `cron` or
- *   does not reach back to the scheduled time, or if `singleFlight` has stored a result under this name.
+ * @throws {LockOptionsError} if the run has failed and this call is not `repeatable`. Also if the name, an option or the
+ *   job's result is invalid, if the history contradicts `cron` or does not reach back to the scheduled time, or if
+ *   `singleFlight` has stored a result under this name.
  * @example
  * ```ts
  * import { runScheduled } from "holdfast/cron";
@@ -138,7 +139,7 @@ export async function runScheduled(
 
 /**
  * Checks whether a job has failed or was missed. It takes the latest due time that is at least `grace` old, and resolves
- * to `true` unless a run for that time or a later one has finished. A new job is therefore overdue until its first run. A
+ * to `true` unless a run for that time or a later one has finished. A new or moved job can therefore be overdue until it runs. A
  * due time that is over 32 days old gives `false`, because its run may no longer be on record.
  *
  * @param locks An instance from `createLocks`.
@@ -156,8 +157,14 @@ export async function runScheduled(
 export async function isOverdue(locks: Locks, name: string, options: OverdueOptions): Promise<boolean> {
   const now = internalsOf(locks, "isOverdue").context.clock.now();
   const { expression, grace } = readOverdueOptions(options, now);
+  const defaultGrace = clamp(lengthOf(expression.periodAt(now)) / 2, 5 * MINUTE, HOUR);
+  const isShortened = grace === undefined && defaultGrace < HOUR;
+  // In the other order, a run could finish between the two requests.
+  const isHeld = isShortened && (await locks.query(name)).held;
   const history = await fetchHistory(locks, "isOverdue", name);
 
-  const dueAt = expression.periodAt(now - grace).start;
+  // A job that takes longer than its interval leaves the lock free until the next trigger or poll.
+  const isBusy = isHeld || history.runs.some(({ finishedAt = -Infinity }) => finishedAt > now - defaultGrace);
+  const dueAt = expression.periodAt(now - (grace ?? (isBusy ? HOUR : defaultGrace))).start;
   return dueAt >= now - MAX_AGE && !hasFinishedSince(history, dueAt, now);
 }

@@ -6,6 +6,7 @@ import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS, TERMINATING_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
 import { findOwnProcess, inForeground } from "./processes.ts";
+import type { Turn } from "./scheduled.ts";
 import {
   type Deadline,
   deadlineIn,
@@ -55,8 +56,8 @@ export interface SupervisorOptions {
   /** Sets the function to call after each renewal. */
   onRenewed(renewed: () => void): void;
   onLost(reason: string): void;
-  /** The command has exited with 0 while the lock was held, which is released once this resolves. */
-  onSuccess?: (() => Promise<unknown>) | undefined;
+  /** The lock is released once this resolves. The command has only finished if it exited with 0 while that was held. */
+  end?: Turn["end"];
   /** The command has exited, and its remaining processes are about to be terminated. */
   onLeftBehind(status: ExitStatus): void;
   /** The lock could not be released. */
@@ -209,7 +210,11 @@ class Supervisor {
     this.#options.onRenewed(() => this.#onRenewed());
 
     const { signal } = this.#lease;
-    const onAbort = () => this.#onLost((signal.reason as { reason?: string }).reason ?? "expired");
+    const onAbort = () => {
+      // Recording a failed run also aborts the signal, but without a loss.
+      const { reason } = signal.reason as { reason?: string };
+      if (reason) this.#onLost(reason);
+    };
     signal.addEventListener("abort", onAbort);
     if (signal.aborted) onAbort();
     this.#checkDeadline();
@@ -284,8 +289,8 @@ class Supervisor {
 
   /** The lease was held according to the local clock, but the backend may disagree. */
   async #releaseHeld(status: ExitStatus): Promise<CommandResult> {
-    const { timeout, onSuccess } = this.#options;
-    const wasHeld = await tryRelease(this.#lease, timeout, status.code === 0 ? onSuccess : undefined);
+    const { timeout, end } = this.#options;
+    const wasHeld = await tryRelease(this.#lease, timeout, () => end?.(status.code === 0 ? "finished" : "failed"));
     if (wasHeld === undefined) this.#options.onUnreleased();
     if (wasHeld === false) {
       return { ...status, lossReason: this.#loss?.reason ?? "deleted", isLossDetectedAfterExit: true };
@@ -298,7 +303,8 @@ class Supervisor {
     const timeLeft = timeUntil(this.#deadline);
     if (timeLeft <= 0) return;
 
-    const wasHeld = await tryRelease(this.#lease, Math.min(this.#options.timeout, timeLeft));
+    const { timeout, end } = this.#options;
+    const wasHeld = await tryRelease(this.#lease, Math.min(timeout, timeLeft), () => end?.("failed"));
     if (wasHeld === undefined) this.#options.onUnreleased();
   }
 }

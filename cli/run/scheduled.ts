@@ -5,8 +5,8 @@ import { runScheduled, type ScheduledOptions } from "holdfast/cron";
 /** A lock under which the command may run. */
 export interface Turn {
   lease: Lease;
-  /** Call this before the release if the command has succeeded. It never rejects. */
-  onSuccess?(): Promise<unknown>;
+  /** Call this before the release, so that a scheduled run's end is recorded. It never rejects. */
+  end?(outcome: "finished" | "failed"): Promise<unknown>;
 }
 
 /** Resolves to `undefined` if the run is not this machine's to start. */
@@ -16,20 +16,20 @@ export async function startScheduledRun(
   options: ScheduledOptions,
 ): Promise<Turn | undefined> {
   const started = Promise.withResolvers<Lease>();
-  const succeeded = Promise.withResolvers<void>();
-  // The job only returns after a success, because its return is what finishes the run.
+  const job = Promise.withResolvers<void>();
   const call = runScheduled(locks, name, options, (lease) => {
     started.resolve(lease);
-    return succeeded.promise;
+    return job.promise;
   });
 
   const lease = await Promise.race([started.promise, call.then(() => undefined)]);
   if (!lease) return undefined;
 
-  function onSuccess(): Promise<unknown> {
-    succeeded.resolve();
+  function end(outcome: "finished" | "failed"): Promise<unknown> {
+    if (outcome === "finished") job.resolve();
+    else job.reject(new Error("The command has failed."));
     // The lease's own `release` then reports the same loss.
     return call.catch(() => {});
   }
-  return { lease, onSuccess };
+  return { lease, end };
 }

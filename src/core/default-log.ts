@@ -40,9 +40,13 @@ export function printLine({ kind, name, message, backendText }: Line, clock: Clo
   if (recentNames.size >= MAX_NAMES_PER_KIND) return;
   recentNames.set(shortName, now);
 
-  const line = maskName(message, name, backendText).replace(/\s+/g, " ");
+  printMessage(maskName(message, name, backendText));
+}
+
+/** Prints a message on one line. */
+export function printMessage(message: string): void {
   // biome-ignore lint/suspicious/noConsole: without `onEvent`, nobody else would report it.
-  withErrorsIgnored(() => console.error(`holdfast: ${line}`))();
+  withErrorsIgnored(() => console.error(`holdfast: ${message.replace(/\s+/g, " ")}`))();
 }
 
 /** Forgets the names of this kind that may be printed again, and returns the others. */

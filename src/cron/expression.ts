@@ -37,6 +37,7 @@ export function readExpression({ cron, timeZone = "UTC" }: Record<string, unknow
   if (typeof timeZone !== "string" || !timeZone) rejectOption("timeZone", timeZone, A_TIME_ZONE);
   if (/^[a-z]{3}$/i.test(timeZone) && !IANA_ABBREVIATION.test(timeZone))
     rejectOption("timeZone", timeZone, A_TIME_ZONE);
+  if (/^\s*(CRON_)?TZ=/.test(cron)) rejectOption("cron", cron, 'an expression whose zone is in "timeZone" instead');
   if (endsWithYear(cron)) rejectOption("cron", cron, WITHOUT_A_YEAR);
 
   const parser = createParser(cron, timeZone);

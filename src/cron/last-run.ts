@@ -6,7 +6,7 @@ import type { History } from "../protocol/history.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
 import { NewerHistory } from "./history-flight.ts";
 import { FIXED_OPTIONS } from "./job.ts";
-import { findLastStart, readHistory } from "./runs.ts";
+import { findLastStart, NO_RUNS, readHistory } from "./runs.ts";
 import { toDate } from "./time.ts";
 import type { LastRun } from "./types.ts";
 
@@ -23,7 +23,7 @@ import type { LastRun } from "./types.ts";
  * import { lastRun } from "holdfast/cron";
  *
  * const run = await lastRun(locks, "report");
- * if (run && !run.finishedAt) console.log(`The run of ${run.at} has not finished`);
+ * if (run?.failedAt) console.log(`The run of ${run.at} has failed`);
  * ```
  */
 export async function lastRun(locks: Locks, name: string): Promise<LastRun | undefined> {
@@ -31,12 +31,13 @@ export async function lastRun(locks: Locks, name: string): Promise<LastRun | und
   const run = history.runs.at(-1);
   if (!run) return undefined;
 
-  const { scheduledAt, startedAt, finishedAt } = run;
+  const { owner, failedAt } = run === findLastStart(history) ? history : NO_RUNS;
   return {
-    at: toDate(scheduledAt),
-    startedAt: toDate(startedAt),
-    finishedAt: finishedAt === undefined ? undefined : toDate(finishedAt),
-    owner: run === findLastStart(history) ? history.owner : undefined,
+    at: toDate(run.scheduledAt),
+    startedAt: toDate(run.startedAt),
+    finishedAt: run.finishedAt === undefined ? undefined : toDate(run.finishedAt),
+    failedAt: failedAt === undefined ? undefined : toDate(failedAt),
+    owner,
   };
 }
 

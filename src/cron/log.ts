@@ -1,37 +1,36 @@
 // What `schedule` prints without `onError`. It never prints the error object, which may carry a request's credentials.
 import { isLockError } from "../api/errors.ts";
-import { redact } from "../backend/redact.ts";
-import { printLine } from "../core/default-log.ts";
-import type { Job } from "./job.ts";
+import { formatError, truncate } from "../backend/redact.ts";
+import { printMessage } from "../core/default-log.ts";
 
-const PLAIN_WORD = /^(\p{L}[\p{L}.'-]*|\d{1,5})[.,:;]?$/u;
+/** Each matches the start of something that may be a secret, which is kept, and then its rest, which is cut. */
+const SECRET_PARTS = [
+  /(:\/\/[^\s/?#]*[/?#])\S+/g,
+  /(\?)[\w%.[\]-]+=\S*/g,
+  /(\bCommand (?:failed|timed out|was)[^:\n]{0,80}: ).*/g,
+  /(\bparams: ).*/s,
+  // How each runtime's `fetch` rejects a URL or a header.
+  /(parse URL from |Invalid URL: |includes credentials: |\bHeaders\.\w+: |[Ii]nvalid (?:header )?value: ).*/s,
+];
 
-export function logError({ context, keys: { name } }: Job, error: unknown): void {
-  const backendText = isLockError(error, "BACKEND") ? Object(error.cause).message : undefined;
-  const message = `Scheduled job ${JSON.stringify(name)} failed: ${describeError(error)}`;
-  printLine({ kind: "schedule", name, message, backendText }, context.clock);
+/** A stack frame that has a position, but not in a package or the runtime. */
+const APPLICATION_FRAME = /^ +(at(?!.*(?:node_modules|[ (](?:node|ext):)) .+:\d+\)?)$/m;
+
+/** The name is not masked, because it comes from the application's code, and not from a request. */
+export function logError(name: string, error: unknown): void {
+  const [, frame = ""] = APPLICATION_FRAME.exec(`${Object(error).stack}`) ?? [];
+  const reason = isLockError(error) ? error.message : `${describeError(error)} ${frame}`;
+  printMessage(`Scheduled job ${JSON.stringify(name)} failed: ${reason.trim()}`);
 }
 
-/** A job can throw anything, including an object that cannot be converted to a string. */
-function describeError(error: unknown): string {
-  if (Object(error) !== error) return String(error);
-  if (isLockError(error)) return error.message;
+function describeError(error: unknown, depth = 3): string {
+  const { code, cause, errors, stderr } = Object(error);
+  let text = formatError(error, 0).replace("[object Object]", 'an object without a message, which "onError" would get');
+  // A command can have several lines, and only `stderr` shows where its output begins.
+  if (stderr !== undefined) text = text.replace(/(?<=^Command .*\n).*/s, () => formatError(stderr ?? ""));
+  for (const part of SECRET_PARTS) text = text.replace(part, "$1…");
+  if (code && !text.includes(formatError(code))) text += ` (code ${formatError(code)})`;
 
-  const { message, code, cause, stack } = Object(error);
-  const causeText = textOf(Object(cause).code) || redactCause(textOf(Object(cause).message));
-  const [, firstFrame] = /^ +(at .+)/m.exec(textOf(stack)) ?? [];
-  const parts = [textOf(message), textOf(code) && `(code ${code})`, causeText && `(cause: ${causeText})`, firstFrame];
-  return parts.filter(Boolean).join(" ") || 'it threw an object without a message. Pass "onError" to see it.';
+  const reason = cause ?? errors?.[0];
+  return reason && depth > 0 ? `${truncate(text)} (cause: ${describeError(reason, depth - 1)})` : truncate(text);
 }
-
-/**
- * The application has not worded this message, and `fetch` repeats a whole URL or header in its own. Any part of those can
- * be a secret, so the message ends at the first word that is not plain text or a small number.
- */
-function redactCause(message: string): string {
-  const words = redact(message).match(/\S+/g) ?? [];
-  const end = words.findIndex((word) => !PLAIN_WORD.test(word));
-  return (end < 0 ? words : [...words.slice(0, end), "…"]).join(" ");
-}
-
-const textOf = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");

@@ -2,6 +2,7 @@
 // slow run. Times and durations are in milliseconds.
 import { isLockError, type LockLostError } from "../api/errors.ts";
 import { createDeferred } from "../core/deferred.ts";
+import { withErrorsIgnored } from "../core/ignore-errors.ts";
 import { onAbort } from "../core/send/abort-listeners.ts";
 import { Cancellation, cancelledError } from "../core/send/cancellation.ts";
 import { sleep } from "../core/send/timers.ts";
@@ -18,13 +19,6 @@ const MAX_SLEEP = 5 * MINUTE;
 
 /** How much the clocks and round trips of two instances may differ. */
 const HEAD_START = SECOND;
-
-/** What this loop has done about one due time. */
-interface Due extends DueTime {
-  hasStarted: boolean;
-  /** When to make the next call for it. */
-  callAt: number;
-}
 
 export class ScheduleLoop {
   readonly #job: Job;
@@ -56,7 +50,7 @@ export class ScheduleLoop {
     const { clock } = this.#job.context;
     const startupAt = clock.now();
     const period = this.#options.expression.periodAt(startupAt);
-    let due: Due = { period, startupAt, hasStarted: false, callAt: -Infinity };
+    let due: DueTime = { period, startupAt, hasStarted: false, callAt: -Infinity };
 
     while (!this.#stop.cancelled) {
       const now = clock.now();
@@ -67,7 +61,7 @@ export class ScheduleLoop {
     }
   }
 
-  #findDueAfter(previous: Period, now: number): Due {
+  #findDueAfter(previous: Period, now: number): DueTime {
     const period = this.#options.expression.periodAt(now);
     // If the clock was set back, no due time has passed.
     const isDue = now >= previous.end && !isEarlyForNext(period, now);
@@ -82,7 +76,7 @@ export class ScheduleLoop {
   }
 
   /** Resolves when the call has ended or has lost its lease, because a job that hangs must not stop the schedule. */
-  async #call(due: Due): Promise<void> {
+  async #call(due: DueTime): Promise<void> {
     const { context } = this.#job;
     const endTurn = await waitForTurn(context, this.#stop);
     if (this.#stop.cancelled) return endTurn();
@@ -120,7 +114,7 @@ export class ScheduleLoop {
    * Call this once the job has returned, because one that has lost its lock may still be working. An instance whose job
    * has failed lets the others go first, in case the cause is its own. The longer they have waited, the less often they poll.
    */
-  #planRepeat(due: Due, { hasStarted, repeatAt }: ScheduledRun, calledAt: number): void {
+  #planRepeat(due: DueTime, { hasStarted, repeatAt }: ScheduledRun, calledAt: number): void {
     const now = this.#job.context.clock.now();
     const othersPollBy = hasStarted ? now + Math.min(now - calledAt, MAX_POLL_DELAY) : now;
     due.hasStarted ||= hasStarted;
@@ -130,13 +124,12 @@ export class ScheduleLoop {
 
   /** Never rejects. If `onError` fails, the default log gets the error that it was given. */
   async #report(error: unknown): Promise<void> {
-    const { onError } = this.#options;
-    if (!onError) return logError(this.#job, error);
-
+    const log = withErrorsIgnored(() => logError(this.#job.keys.name, error));
+    const { onError = log } = this.#options;
     try {
       await onError(error);
     } catch {
-      logError(this.#job, error);
+      log();
     }
   }
 }

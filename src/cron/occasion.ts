@@ -26,18 +26,18 @@ export interface Occasion {
     readonly hasStarted: boolean;
     /** Whether it is too late to start the run, so that the call only reads the history. */
     readonly isLate: boolean;
-    /** How long after its due time a run may still start. */
-    readonly maxDelay: number;
   };
 }
 
-/** A due time of `schedule`. */
+/** A due time of `schedule`, and what its loop has done about it. */
 export interface DueTime {
   readonly period: Period;
   /** When the schedule began, if that was after the due time. */
   readonly startupAt?: number;
   /** Whether this schedule has already started the run. */
-  readonly hasStarted: boolean;
+  hasStarted: boolean;
+  /** When to make the next call for it. */
+  callAt: number;
 }
 
 /** One call to `runScheduled`. */
@@ -60,20 +60,13 @@ const MAX_STARTUP_DELAY = 5 * MINUTE;
 export function occasionOfSchedule(due: DueTime, options: LoopSettings, now: number): Occasion {
   const { period, startupAt, hasStarted } = due;
   const { expression, repeatable, wait = Infinity } = options;
-  const maxDelay = Math.min(wait, MAX_AGE);
-  const deadline = Math.min(period.end, period.start + maxDelay);
+  const deadline = Math.min(period.end, period.start + Math.min(wait, MAX_AGE));
   const isLate = now >= deadline || isEarlyForNext(period, now) || beganTooLate(due, options);
 
   // A shorter wait might not leave time for a round trip.
   const timeLeft = Math.max(Math.ceil((isLate ? period.end : deadline) - now), SECOND);
-  const isNew = startupAt !== undefined;
-  return {
-    time: period.start,
-    repeatable,
-    wait: timeLeft,
-    period,
-    schedule: { expression, isNew, hasStarted, isLate, maxDelay },
-  };
+  const schedule = { expression, isNew: startupAt !== undefined, hasStarted, isLate };
+  return { time: period.start, repeatable, wait: timeLeft, period, schedule };
 }
 
 function beganTooLate({ period, startupAt = period.start }: DueTime, { repeatable, wait }: LoopSettings): boolean {

@@ -48,11 +48,12 @@ export function readLoopOptions(options: unknown, now: number): LoopSettings {
   return { expression, onError: onError as LoopSettings["onError"], ...readJobOptions(others) };
 }
 
-export function readOverdueOptions(options: unknown, now: number): { expression: Expression; grace: number } {
+export function readOverdueOptions(options: unknown, now: number): { expression: Expression; grace?: number } {
   const known = [...JOB_OPTIONS, "onError", "grace"];
-  const { grace = "1h", ...others } = readObject(options, "options", known) as { grace?: unknown };
+  const { grace, ...others } = readObject(options, "options", known) as { grace?: unknown };
   rejectIfSeconds("grace", grace);
-  return { expression: readTriggerExpression(others, now), grace: readDuration("grace", grace, 0, 31 * DAY) };
+  const expression = readTriggerExpression(others, now);
+  return { expression, grace: grace === undefined ? grace : readDuration("grace", grace, 0, 31 * DAY) };
 }
 
 function readOptions(caller: string, options: unknown, known: readonly string[]): Record<string, unknown> {
@@ -92,9 +93,10 @@ function timeOf(at: unknown): number {
   if (typeof epochMilliseconds === "number") return epochMilliseconds;
   // Two deliveries of one event can differ by up to 59 seconds.
   if (typeof scheduledTime === "number") return Math.floor(scheduledTime / MINUTE) * MINUTE;
-  // A Vercel Schedule that runs on demand has the current time.
-  if (isDate(scheduledAt)) return Math.floor(Number(scheduledAt) / SECOND) * SECOND;
-  return Number.NaN;
+  // A Vercel Schedule that runs on demand has the current time. Through a queue, it is a string, which needs its zone.
+  const isTime =
+    isDate(scheduledAt) || (typeof scheduledAt === "string" && /T[\d:.]+(Z|[+-][\d:]+)$/.test(scheduledAt));
+  return isTime ? Math.floor(Number(toDate(scheduledAt)) / SECOND) * SECOND : Number.NaN;
 }
 
 /** Jest runs tests with their own `Date`. */

@@ -2,7 +2,7 @@
 import { LockOptionsError, LockTimeoutError } from "../api/errors.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
 import type { Occasion } from "./occasion.ts";
-import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD, MINUTE, SECOND } from "./time.ts";
+import { duplicateWindowOf, formatTime, HOUR, isWithin, lengthOf, MAX_LEAD, type Period, SECOND } from "./time.ts";
 
 const MAX_RUNS = 20;
 
@@ -10,13 +10,20 @@ const MAX_RUNS = 20;
 const FIRST_PAUSE = 10 * SECOND;
 
 /** A new process may bring a fix, so its pause is shorter for this many starts. The job may also be what crashes it. */
-const NEW_PROCESS = { maxPause: 60 * MINUTE, maxStarts: 12 };
+const NEW_PROCESS = { maxPause: HOUR, maxStarts: 12 };
+
+/** A trigger that retries would take a skipped call for a success. */
+const HAS_FAILED = 'has failed, and was not started again. To repeat a failed run, pass "repeatable": true.';
+
+/** Skipping such calls would hide a schedule that was made more frequent in only one place. */
+const IS_STRAY =
+  'has already happened, and "cron" is not due again yet. Check that "cron" and "timeZone" match the trigger. To run the job by hand, use request().';
 
 export const NO_RUNS: History = { runs: [] };
 
 /** What a call records if it gets the lock. */
 export interface Plan {
-  /** That of the interrupted run, if the call repeats one. */
+  /** That of the unfinished run, if the call repeats one. */
   readonly scheduledAt: number;
   readonly repeats: number;
   /** Set if the call has to leave a pause after the previous start. */
@@ -50,12 +57,14 @@ export function correctOccasion(history: History, occasion: Occasion): Occasion 
   return occasion.next ?? occasion;
 }
 
-/** Returns `undefined` if the call has nothing to do. Throws if the history contradicts it or cannot tell. */
+/** Returns `undefined` if the call has nothing to do. Throws if the history contradicts it, cannot tell, or has a failure. */
 export function planStart(history: History, call: Call): Plan | undefined {
   const { occasion } = call;
-  const run = findRun(history, occasion) ?? findRunBeforeEdit(history, call);
+  const run = findRun(history, occasion);
   if (run && !mayStartAgain(run, call)) {
-    if (isStray(occasion, run)) throw strayError(call, run);
+    const hasFailed = history.failedAt !== undefined && run === findLastStart(history);
+    if (hasFailed && !occasion.schedule) throw runError(call, run.scheduledAt, HAS_FAILED);
+    if (isStray(occasion, run)) throw runError(call, run.scheduledAt, IS_STRAY);
     return undefined;
   }
 
@@ -72,15 +81,6 @@ function findRun({ runs }: History, { time, period }: Occasion): Run | undefined
   return runs.findLast(({ scheduledAt }) => (period ? isWithin(period, scheduledAt) : scheduledAt === time));
 }
 
-/** If an edit has moved the due time past the last run, that run is still the current one. */
-function findRunBeforeEdit(history: History, { occasion: { schedule }, now }: Call): Run | undefined {
-  const { next = -Infinity } = history;
-  if (!schedule?.isNew || now >= next) return undefined;
-
-  const run = findLastStart(history);
-  return run && now < run.scheduledAt + schedule.maxDelay ? run : undefined;
-}
-
 function mayStartAgain(run: Run, { occasion, isOwn }: Call): boolean {
   if (run.finishedAt !== undefined) return false;
   if (occasion.schedule?.isLate) return false;
@@ -93,12 +93,9 @@ function isStray({ period, triggeredAt }: Occasion, { startedAt }: Run): boolean
   return triggeredAt - startedAt > duplicateWindowOf(period);
 }
 
-/** Skipping such calls would hide a schedule that was made more frequent in only one place. */
-function strayError({ name }: Call, { scheduledAt }: Run): LockOptionsError {
-  return new LockOptionsError(
-    `The run of ${JSON.stringify(name)} at ${formatTime(scheduledAt)} has already happened, and "cron" is not due again yet. Check that "cron" and "timeZone" match the trigger. To run the job by hand, use request().`,
-    { lockName: name },
-  );
+function runError({ name }: Call, time: number, problem: string): LockOptionsError {
+  const message = `The run of ${JSON.stringify(name)} at ${formatTime(time)} ${problem}`;
+  return new LockOptionsError(message, { lockName: name });
 }
 
 /** With `cron`, a run never starts after a later one. With `at`, the caller may be catching up on purpose. */
@@ -111,19 +108,17 @@ function pastRunsOf({ runs }: History, now: number): Run[] {
   return runs.filter(({ scheduledAt }) => scheduledAt <= now + MAX_LEAD);
 }
 
-function rejectIfForgotten({ runs }: History, { name, occasion: { time }, now }: Call): void {
+function rejectIfForgotten({ runs }: History, call: Call): void {
   if (runs.length < MAX_RUNS) return;
+  const { time } = call.occasion;
   const { scheduledAt: oldestKnown } = runs[0] as Run;
   if (time > oldestKnown) return;
 
   const advice =
-    oldestKnown > now
+    oldestKnown > call.now
       ? "All of them lie in the future. If this instance's clock is right, another was ahead, so forget them with deleteResult()."
       : "Run the job with request() if you are sure that it has not.";
-  throw new LockOptionsError(
-    `The run of ${JSON.stringify(name)} at ${formatTime(time)} precedes the ${MAX_RUNS} runs on record, so it may have happened already. ${advice}`,
-    { lockName: name },
-  );
+  throw runError(call, time, `precedes the ${MAX_RUNS} runs on record, so it may have happened already. ${advice}`);
 }
 
 /** A new process may have brought an edited expression, whose past due times nobody has missed. */
@@ -142,7 +137,7 @@ function missedRunError({ name, occasion: { time }, now }: Call): LockTimeoutErr
   );
 }
 
-function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn }: Call): Plan {
+function planRepeat(history: History, run: Run, { occasion: { schedule, period }, isOwn }: Call): Plan {
   const { scheduledAt, startedAt } = run;
   const earlierRepeats = run === findLastStart(history) ? (history.repeats ?? 0) : 0;
   if (isOwn(run)) return { scheduledAt, repeats: earlierRepeats };
@@ -152,21 +147,23 @@ function planRepeat(history: History, run: Run, { occasion: { schedule }, isOwn 
 
   const mayBringFix = schedule.isNew && !schedule.hasStarted;
   const maxPause = mayBringFix && repeats < NEW_PROCESS.maxStarts ? NEW_PROCESS.maxPause : Infinity;
-  return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats), maxPause) };
+  return { scheduledAt, repeats, notBefore: startedAt + Math.min(pauseAfter(earlierRepeats, period), maxPause) };
 }
 
-/** Returns the time from a start with this many `repeats` to the next one. */
-export const pauseAfter = (repeats: number): number => FIRST_PAUSE * 3 ** repeats;
+/** Returns the time from a start with this many `repeats` to the next one. The cap leaves tries for late in the period. */
+export function pauseAfter(repeats: number, period: Period | undefined): number {
+  return Math.min(FIRST_PAUSE * 3 ** repeats, Math.max(period ? lengthOf(period) / 4 : 0, HOUR));
+}
 
 /** Returns the run that started last. */
 export function findLastStart({ runs }: History): Run | undefined {
   return runs.toSorted((a, b) => b.fence - a.fence)[0];
 }
 
-/** Returns the last start, unless it has finished or is so old that it must be hung. */
+/** Returns the last start, unless it has ended or is so old that it must be hung. */
 export function findRunInProgress(history: History, now: number, maxHold: number): Run | undefined {
   const run = findLastStart(history);
-  if (!run || run.finishedAt !== undefined) return undefined;
+  if (!run || (run.finishedAt ?? history.failedAt) !== undefined) return undefined;
 
   const isRecent = run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
   return isRecent ? run : undefined;

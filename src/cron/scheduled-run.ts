@@ -35,7 +35,7 @@ import {
 import { confirmSlowRun } from "./slow-run.ts";
 import { StopGuard } from "./stop-guard.ts";
 import { findOtherExpressions } from "./taken-names.ts";
-import { NEVER, toDate } from "./time.ts";
+import { isWithin, NEVER, toDate } from "./time.ts";
 import type { ScheduledLease } from "./types.ts";
 
 /** Outlasts the oldest `at`. It counts from the next due time, so that a quarterly job keeps its history. */
@@ -45,7 +45,7 @@ const HISTORY_TTL = 35 * DAY;
 const PROMPT_RETRIES = 2;
 
 /** What a call records, besides the earlier runs. */
-interface Start extends Pick<History, "next" | "repeats"> {
+interface Start extends Pick<History, "next" | "repeats" | "failedAt"> {
   readonly run: Run;
 }
 
@@ -62,7 +62,7 @@ interface Listeners {
  * Waits until the history shows that the run is another call's, or until this call holds the lock and has recorded its
  * start. Both are steps of one attempt, so the rules of every wait also apply to an outage in between.
  *
- * The finish is numbered with the lease's fencing token, as every result is, and the start with one less.
+ * The finish or failure is numbered with the lease's fencing token, as every result is, and the start with one less.
  */
 export class ScheduledRun {
   /** Whether the call has rejected because `close` or the signal ended its wait. */
@@ -140,7 +140,7 @@ export class ScheduledRun {
       // The checks of every callback come next.
       return result;
     };
-    await runAndRelease(hold, runJob, () => this.#storeFinish(hold));
+    await runAndRelease(hold, runJob, (ending) => this.#storeEnd(hold, ending));
     this.repeatAt = NEVER;
     return true;
   }
@@ -166,19 +166,20 @@ export class ScheduledRun {
     }
   }
 
-  /** Returns the run that seems to have taken up the rest of the period, in which case the next run replaces this one. */
+  /** Returns the run that seems to have caused a timeout, if the next run replaces this one or `schedule` has started it. */
   #findSlowRun(error: unknown): Run | undefined {
     const { period, schedule } = this.#occasion;
-    if (schedule?.isLate) return undefined;
+    if (!period || schedule?.isLate) return undefined;
     // A timeout with a cause has ended in an outage.
     if (!isLockError(error, "TIMEOUT") || error.cause) return undefined;
-    if (!period || this.#waitEndsAt < period.end) return undefined;
     // The unfinished run may be this call's own, which no job has begun.
     if (this.hasStarted) return undefined;
 
     // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
     const findIn = (history: History) => findRunInProgress(history, this.#now(), this.#job.settings.maxHold);
-    return findIn(this.#earlierHistory) ?? findIn(this.#history);
+    const run = findIn(this.#history) ?? findIn(this.#earlierHistory);
+    if (this.#waitEndsAt >= period.end) return run;
+    return schedule && run && isWithin(period, run.scheduledAt) ? run : undefined;
   }
 
   #reportUsedUp(): void {
@@ -270,7 +271,8 @@ export class ScheduledRun {
     const start = this.#starts.get(fence) ?? this.#createStart(fence);
     this.#starts.set(fence, start);
     // The loop does not rely on the history for this pause, or it would spin on a backend that loses it.
-    if (this.#occasion.repeatable) this.repeatAt = start.run.startedAt + pauseAfter(this.#plan.repeats);
+    if (this.#occasion.repeatable)
+      this.repeatAt = start.run.startedAt + pauseAfter(this.#plan.repeats, this.#occasion.period);
 
     const text = this.#encodeHistoryWith(start);
     const isAccepted = await this.#results.store(claim, this.#toResult(fence - 1, text, start), send);
@@ -315,26 +317,28 @@ export class ScheduledRun {
     return stored?.result === text;
   }
 
-  async #storeFinish(hold: Hold): Promise<ReleaseTerms> {
+  async #storeEnd(hold: Hold, ending: "returned" | "threw"): Promise<ReleaseTerms> {
+    // A job may return early when its signal aborts.
+    const hasFailed = hold.signal().aborted || ending === "threw";
     // The job has released its lease or handed it over.
-    if (hold.hasEnded) return {};
+    if (hold.hasEnded && !hold.loss) return {};
 
     const fence = hold.first.fence as number;
     const start = this.#starts.get(fence) as Start;
-    const text = this.#encodeHistoryWith({ run: { ...start.run, finishedAt: this.#now() }, next: start.next });
-    const finish: ResultToStore = {
-      ...this.#toResult(fence, text, start),
+    const now = this.#now();
+    const end = hasFailed ? { ...start, failedAt: now } : { run: { ...start.run, finishedAt: now }, next: start.next };
+    const result: ResultToStore = {
+      ...this.#toResult(fence, this.#encodeHistoryWith(end), start),
       refused: (failure) => reportRefusal(this.#context, hold.first, failure),
     };
 
-    // A job may return early when its signal aborts.
-    const terms = await this.#results.storeByRelease(hold.first, () => (hold.signal().aborted ? undefined : finish));
+    const terms = await this.#results.storeByRelease(hold.first, () => (hasFailed || !hold.loss ? result : undefined));
     // Unless the job is repeatable, its start already prevents a repeat.
-    return { ...terms, needsTimelyRelease: this.#occasion.repeatable && terms.needsTimelyRelease };
+    return { ...terms, needsTimelyRelease: this.#occasion.repeatable && !hasFailed && terms.needsTimelyRelease };
   }
 
-  #encodeHistoryWith({ run, next, repeats }: Start): string {
-    return encodeHistory({ owner: this.#job.settings.owner, next, repeats, runs: withRun(this.#history.runs, run) });
+  #encodeHistoryWith({ run, ...lastStart }: Start): string {
+    return encodeHistory({ ...lastStart, owner: this.#job.settings.owner, runs: withRun(this.#history.runs, run) });
   }
 
   #toResult(number: number, text: string, { next = 0 }: Start): ResultToStore {

@@ -5,7 +5,7 @@ import { fetchHistoryOf } from "./last-run.ts";
 import { findLastStart } from "./runs.ts";
 
 /**
- * Whether it was this unfinished run that has kept a call waiting. A run that has failed or crashed stays unfinished
+ * Whether it was this unfinished run that has kept a call waiting. A run that has crashed stays unfinished
  * too, so the history alone would hide any other holder.
  */
 export async function confirmSlowRun({ context, keys, settings }: Job, run: Run): Promise<boolean> {

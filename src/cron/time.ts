@@ -3,6 +3,7 @@ import { DAY } from "../core/duration.ts";
 
 export const SECOND = 1000;
 export const MINUTE = 60_000;
+export const HOUR = 3_600_000;
 export const NEVER: number = Infinity;
 
 /** A run that is older may have expired with its history. */
@@ -16,6 +17,8 @@ export interface Period {
   readonly start: number;
   readonly end: number;
 }
+
+export const lengthOf = ({ start, end }: Period): number => end - start;
 
 export const isWithin = ({ start, end }: Period, time: number): boolean => time >= start && time < end;
 
@@ -34,8 +37,8 @@ export function duplicateWindowOf({ start, end }: Period): number {
   return clamp((end - start) / 4, MINUTE, 61 * MINUTE);
 }
 
-export const toDate = (time: number): Date => new Date(time);
+export const toDate = (time: number | string): Date => new Date(time);
 
 export const formatTime = (time: number): string => toDate(time).toISOString();
 
-const clamp = (value: number, min: number, max: number): number => Math.min(Math.max(value, min), max);
+export const clamp = (value: number, min: number, max: number): number => Math.min(Math.max(value, min), max);

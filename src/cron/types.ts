@@ -33,7 +33,7 @@ export interface AtOption {
     | Date
     | { readonly epochMilliseconds: number }
     | { readonly scheduledTime: number }
-    | { readonly scheduledAt: Date };
+    | { readonly scheduledAt: Date | string };
   cron?: undefined;
   timeZone?: undefined;
 }
@@ -48,8 +48,8 @@ export interface JobOptions
    * Whether only a finished run counts. Other calls then wait for the job, and one of them, or a later call, starts it
    * again after a crash, a deploy or an error. Otherwise, a run counts once it has started.
    *
-   * `schedule` keeps doing so within its `wait`. It leaves 10 seconds between the first two starts, and triples that each
-   * time. A new process may bring a fix, so up to the twelfth start, its first pause is an hour at most.
+   * `schedule` keeps doing so within its `wait`. Its pauses start at 10 seconds, and triple up to a quarter of the interval
+   * or an hour, whichever is longer. A new process may bring a fix, so up to the twelfth start, it first waits an hour at most.
    * @default false
    */
   repeatable?: boolean | undefined;
@@ -70,7 +70,8 @@ export interface ScheduleOptions extends CronOption, Omit<JobOptions, "wait" | "
   /** Stops the schedule. A run that has started continues. */
   signal?: AcquireOptions["signal"];
   /**
-   * Receives the job's errors, and the reason why a run could not start, was missed or lost its lock. The schedule continues.
+   * Receives the job's errors, and the reason why a run could not start, was missed or lost its lock, but not a run that a
+   * slow one has displaced. The schedule continues.
    * @default prints a line with `console.error`, even if the locks have `onEvent`
    */
   onError?: ((error: unknown) => unknown) | undefined;
@@ -80,7 +81,7 @@ export interface ScheduleOptions extends CronOption, Omit<JobOptions, "wait" | "
 export interface OverdueOptions extends ScheduleOptions {
   /**
    * How long after its due time a run must have finished, from 0 to 31 days.
-   * @default "1h"
+   * @default half the interval, from "5m" to "1h". It is "1h" while the job's lock is held, or if a run has just finished
    */
   grace?: Duration | undefined;
 }
@@ -93,6 +94,8 @@ export interface LastRun {
   readonly startedAt: Date;
   /** `undefined` while it is running, and if it failed or was interrupted. */
   readonly finishedAt: Date | undefined;
+  /** When the job threw, or returned after its signal had aborted. `undefined` after a crash, or once another run has started. */
+  readonly failedAt: Date | undefined;
   /** The `owner` option of the call that ran it. `undefined` if a run for an earlier time has started since. */
   readonly owner: string | undefined;
 }

@@ -1,6 +1,7 @@
 // The history of a scheduled job, which is the text of its lock's single-flight result:
 //
-//   {"cron":1,"owner":"web","next":<due>,"repeats":1,"runs":[[<scheduled>,<fencing token>,<started>,<finished>],…]}
+//   {"cron":1,"owner":"web","next":<due>,"repeats":1,"failedAt":<failed>,
+//    "runs":[[<scheduled>,<fencing token>,<started>,<finished>],…]}
 //
 // Times are in milliseconds since 1970. A run lacks the last one until it has finished. The optional members
 // describe the run with the largest fencing token. A reader ignores others, such as the `resumes` of 0.4.0.
@@ -24,35 +25,40 @@ export interface History {
   readonly next?: number | undefined;
   /** How often that run had started before. */
   readonly repeats?: number | undefined;
+  /** When that start ended without finishing. A crash records nothing. */
+  readonly failedAt?: number | undefined;
   /** In the order of their scheduled times. */
   readonly runs: readonly Run[];
 }
 
 type StoredRun = [scheduledAt: number, fence: number, startedAt: number, finishedAt?: number];
 
-export function encodeHistory({ owner, next, repeats, runs }: History): string {
+export function encodeHistory({ owner, next, repeats, failedAt, runs }: History): string {
   const stored = runs.map(({ scheduledAt, fence, startedAt, finishedAt }): StoredRun => {
     return finishedAt === undefined ? [scheduledAt, fence, startedAt] : [scheduledAt, fence, startedAt, finishedAt];
   });
-  return JSON.stringify({ cron: 1, owner: owner || undefined, next, repeats: repeats || undefined, runs: stored });
+  const lastStart = { owner: owner || undefined, next, repeats: repeats || undefined, failedAt };
+  return JSON.stringify({ cron: 1, ...lastStart, runs: stored });
 }
 
 /** Returns `undefined` for any other result. */
 export function decodeHistory(text: string): History | undefined {
   if (!isHistory(text)) return undefined;
 
-  const { owner, next, repeats, runs } = parseOrIgnore(text);
+  const { owner, next, repeats, failedAt, runs } = parseOrIgnore(text);
   if (owner !== undefined && typeof owner !== "string") return undefined;
-  if (next !== undefined && typeof next !== "number") return undefined;
-  if (repeats !== undefined && typeof repeats !== "number") return undefined;
+  if (!isOptionalNumber(next) || !isOptionalNumber(repeats) || !isOptionalNumber(failedAt)) return undefined;
   if (!Array.isArray(runs) || !runs.every(isStoredRun)) return undefined;
   return {
     owner,
     next,
     repeats,
+    failedAt,
     runs: runs.map(([scheduledAt, fence, startedAt, finishedAt]) => ({ scheduledAt, fence, startedAt, finishedAt })),
   };
 }
+
+const isOptionalNumber = (value: unknown) => value === undefined || typeof value === "number";
 
 function parseOrIgnore(text: string): Partial<Record<keyof History, unknown>> {
   try {

@@ -26,6 +26,8 @@ const TIMETABLES: Timetable[] = [
 ];
 
 const JOB_DURATION = 2;
+/** A quarter of the shortest interval. */
+const SHORTEST_CAP = 90;
 /** Long enough for a new process to outlast a crashed holder, and to run a job with two expressions. */
 const SETTLING_TIME = 10;
 
@@ -133,7 +135,7 @@ function checkStart(start: Start, starts: Start[], repeatable: boolean): void {
   ).toEqual([]);
 
   if (tries.length > 0) {
-    const pause = Math.min((10 / 60) * 3 ** (tries.length - 1), tries.length < 12 ? 60 : Infinity);
+    const pause = Math.min((10 / 60) * 3 ** (tries.length - 1), tries.length < 12 ? 60 : SHORTEST_CAP);
     expect(repeatable && !tries.some(({ isFinished }) => isFinished), "it may be repeated").toBe(true);
     expect(startedAt - tries.at(-1)!.startedAt, "its pause").toBeGreaterThan(pause - 0.001);
   } else if (at > span.from) {
@@ -158,8 +160,7 @@ function checkSpan(span: Span, starts: Start[], repeatable: boolean): void {
   const last = starts.findLast(({ startedAt }) => startedAt < span.from);
   if (!repeatable || span.fails || !last || last.isFinished) return;
   const fixedBy = span.from + 60 + SETTLING_TIME;
-  if (fixedBy > span.to || listDueTimes(span.timetable, span.from, fixedBy).length > 0) return;
-  if (listDueTimes(last.span.timetable, last.at, fixedBy).length > 0) return;
+  if (fixedBy > span.to || listDueTimes(span.timetable, last.at, fixedBy).length > 0) return;
   if (starts.filter(({ at }) => at === last.at).length >= 12) return;
   expect(own[0], "the repeat").toMatchObject({ at: last.at, isFinished: true });
 }

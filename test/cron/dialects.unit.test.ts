@@ -53,13 +53,16 @@ test("schedule accepts weekday numbers beside Deno.cron, which does not trigger 
   await expect(stopped).resolves.toBeUndefined();
 });
 
-test("the metadata of a Vercel Schedule is rounded down to the second", async () => {
+test("the metadata of a Vercel Schedule is rounded down to the second, also as a string", async () => {
   const { clock, locks } = virtualLocks();
   const second = Math.floor(clock.now() / 1000) * 1000;
-  const metadata = { name: "report", scheduledAt: new Date(second + 999) };
+  const date = new Date(second + 999);
   const times: number[] = [];
 
-  for (const _ of [1, 2]) await runScheduled(locks, "x", { at: metadata }, ({ at }) => times.push(+at));
+  for (const scheduledAt of [date.toISOString(), date]) {
+    const metadata = { name: "report", scheduledAt };
+    await runScheduled(locks, "x", { at: metadata }, ({ at }) => times.push(+at));
+  }
 
   expect(times).toEqual([second]);
 });

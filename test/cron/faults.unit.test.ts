@@ -6,7 +6,7 @@ import { DOWN, LOADING, sleep } from "../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../support/virtual/locks.ts";
 import { holdersOf, onlyForCommand, setTreatments, virtualQuorum } from "../support/virtual/quorum.ts";
 import { BLACK_HOLE, LOST_REPLY, type Treatment, wire } from "../support/virtual/wire.ts";
-import { FAILURE, fail, MINUTE, Schedule, SECOND, untilAborted } from "./support.ts";
+import { FAILURE, fail, MINUTE, releaseEarly, Schedule, SECOND, untilAborted } from "./support.ts";
 
 const RESET: Treatment = { throws: new Error("read ECONNRESET") };
 const FULL: Treatment = { refuses: new Error("OOM command not allowed when used memory > 'maxmemory'.") };
@@ -48,7 +48,8 @@ describe.for([false, true])("with repeatable: %s", (repeatable) => {
 
     expect((await clock.runUntilSettled(first)).error).toBeInstanceOf(Error);
     expect(outcomes.map(({ value }) => value).sort()).toEqual([false, repeatable]);
-    expect(await schedule.call({ repeatable }, undefined, rival)).toBe(false);
+    const isFailureOnRecord = !repeatable && mishap !== "crash";
+    expect(await schedule.call({ repeatable }, undefined, rival)).toBe(isFailureOnRecord ? "OPTIONS" : false);
     expect([schedule.starts, await schedule.isFinished(rival)]).toEqual([repeatable ? 2 : 1, repeatable]);
   });
 
@@ -162,7 +163,7 @@ describe("an outage", () => {
     await clock.advance(0);
 
     await rival.forceRelease("x");
-    expect(await schedule.call({}, fail, rival)).toBe(FAILURE);
+    expect(await schedule.call({}, releaseEarly, rival)).toBe(true);
 
     expect([await clock.runUntilSettled(call), schedule.starts]).toEqual([{ value: false }, 1]);
   });
@@ -202,7 +203,7 @@ test("a start whose number is that of the previous finish is still recorded", as
   const { schedule } = setUp();
   await schedule.call(schedule.before(MINUTE));
 
-  expect([await schedule.call({}, fail), await schedule.call()]).toEqual([FAILURE, false]);
+  expect([await schedule.call({}, releaseEarly), await schedule.call()]).toEqual([true, false]);
 });
 
 test("a value that is newer than every fencing token is refused quickly, and kept", async () => {
@@ -294,7 +295,7 @@ describe("on a quorum", () => {
     const noStore = onlyForCommand("flight-store", DOWN);
     const slowRead = onlyForCommand("flight-query", { responseDelay: 50 });
     setTreatments(all, slowRead, undefined, noStore);
-    expect(await schedule.call({}, fail)).toBe(FAILURE);
+    expect(await schedule.call({}, releaseEarly)).toBe(true);
 
     setTreatments(all, undefined, DOWN);
 
@@ -305,7 +306,7 @@ describe("on a quorum", () => {
     const all = await setUpMinorityFinish();
     const { schedule } = all;
     setTreatments(all, DOWN);
-    expect(await schedule.call({}, fail)).toBe(FAILURE);
+    expect(await schedule.call({}, releaseEarly)).toBe(true);
 
     setTreatments(all, undefined, DOWN);
 
@@ -322,7 +323,7 @@ describe("on a quorum", () => {
     await clock.advance(SECOND);
 
     setTreatments(all, DOWN);
-    expect(await schedule.call({}, fail)).toBe(FAILURE);
+    expect(await schedule.call({}, releaseEarly)).toBe(true);
     setTreatments(waiting);
 
     expect(await clock.runUntilSettled(call)).toEqual({ value: false });

@@ -5,7 +5,7 @@ import { deleteResult } from "../../src/single-flight.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { BLACK_HOLE } from "../support/virtual/wire.ts";
 import { createFleetWithHistory, Fleet } from "./fleet.ts";
-import { DAY, fail, HOUR, MINUTE, SECOND } from "./support.ts";
+import { DAY, FAILURE, fail, HOUR, MINUTE, SECOND } from "./support.ts";
 
 const HOURLY = { cron: "0 * * * *", repeatable: true };
 const DAILY = { cron: "0 1 * * *", repeatable: true };
@@ -57,6 +57,18 @@ test("the pause between two starts triples, whichever instance makes them", asyn
   expect(fleet.delays).toEqual([0, 10, 40, 130, 400, 1210, 0, 10]);
 });
 
+test.for([
+  { cron: "0 1 * * *", until: DAY, hours: 6 },
+  { cron: "0 1,4 * * *", until: 3.9 * HOUR, hours: 1 },
+])("the pauses of $cron grow up to $hours hours", async ({ cron, until, hours }) => {
+  const fleet = new Fleet({ cron, repeatable: true });
+  fleet.addMany(3, fail);
+
+  await fleet.advanceTo(until);
+
+  expect(Math.max(...pausesOf(fleet))).toBeCloseTo(hours * 3600, -1);
+});
+
 test("a lone instance repeats its own run until it has finished", async () => {
   const fleet = new Fleet(HOURLY);
   fleet.add(() => fleet.starts.length < 3 && fail());
@@ -98,6 +110,35 @@ test("no repeat starts after `wait`", async () => {
   expect([fleet.delays, fleet.errors.length]).toEqual([[0, 10, 40], 3]);
 });
 
+test("`wait` ends silently behind another instance that is still running the job", async () => {
+  const fleet = new Fleet({ ...HOURLY, wait: "10m" });
+  fleet.addMany(3, fleet.workFor(12 * MINUTE));
+
+  await fleet.advanceTo(1.9 * HOUR);
+
+  expect([fleet.starts, fleet.errors]).toEqual([[60], []]);
+});
+
+test("`wait` ends with a timeout behind the previous run", async () => {
+  const fleet = new Fleet({ ...HOURLY, wait: "10m", maxHold: "2h" });
+  fleet.addMany(2, fleet.workFor(75 * MINUTE));
+
+  await fleet.advanceTo(2.2 * HOUR);
+
+  expect([fleet.starts, fleet.errors]).toEqual([[60], ["TIMEOUT"]]);
+});
+
+test("`wait` ends with a timeout if another caller keeps a failed run from starting again", async () => {
+  const fleet = new Fleet({ ...HOURLY, wait: "10m" });
+  fleet.add(fail);
+  await fleet.advanceTo(HOUR + SECOND);
+
+  void fleet.rival.request("x", () => sleep(fleet.clock, 14 * MINUTE));
+  await fleet.advanceTo(1.5 * HOUR);
+
+  expect(fleet.errors).toEqual([FAILURE, "TIMEOUT"]);
+});
+
 test("an instance still pauses if the history is lost after each start", async () => {
   const fleet = new Fleet(HOURLY);
   fleet.add(() => {
@@ -121,7 +162,7 @@ test("a start that has to be recorded again counts once, and needs no pause", as
   expect(fleet.delays.slice(1).map(Math.floor)).toEqual([0, 11]);
 });
 
-test("a run that crashes each new process starts twelve times in a day", async () => {
+test("a run that crashes each new process gets their shorter pause for only twelve starts", async () => {
   const fleet = await createFleetWithHistory(DAILY);
   await fleet.advanceTo(DAY + HOUR + MINUTE);
 
@@ -132,7 +173,12 @@ test("a run that crashes each new process starts twelve times in a day", async (
     await fleet.clock.advance(10 * MINUTE - SECOND);
   }
 
-  expect(pausesOf(fleet).slice(1)).toEqual([600, 600, 600, 600, 1200, 3000, 3600, 3600, 3600, 3600, 3600]);
+  expect(pausesOf(fleet).slice(1)).toEqual([
+    ...[600, 600, 600, 600, 1200, 3000],
+    ...Array(5).fill(3600),
+    21_600,
+    21_600,
+  ]);
 });
 
 test("a new process waits for an hour after the last start at most, but only once", async () => {
@@ -143,7 +189,7 @@ test("a new process waits for an hour after the last start at most, but only onc
   fleet.add(fail);
   await fleet.advanceTo(DAY);
 
-  expect(pausesOf(fleet).slice(7)).toEqual([21_871, 3600]);
+  expect(pausesOf(fleet).slice(7)).toEqual([21_601, 3600, 21_601, 21_601]);
 });
 
 test("a new process that has failed takes the whole pause after another's start", async () => {
@@ -155,7 +201,7 @@ test("a new process that has failed takes the whole pause after another's start"
   fleet.addMany(2, fail);
   await fleet.advanceTo(DAY);
 
-  expect(pausesOf(fleet).slice(5)).toEqual([2430, 3600, 21_871]);
+  expect(pausesOf(fleet).slice(5)).toEqual([2430, 3600, 21_601, 21_601, 21_601]);
 });
 
 test("runScheduled repeats a run without a pause", async () => {

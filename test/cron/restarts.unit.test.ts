@@ -1,6 +1,6 @@
 // What a new process makes up for, and what it reports.
 import { describe, expect, test } from "vitest";
-import { runScheduled, type ScheduleOptions } from "../../src/cron.ts";
+import { isOverdue, runScheduled, type ScheduleOptions } from "../../src/cron.ts";
 import { sleep } from "../support/virtual/faults-and-timing.ts";
 import { createFleetWithHistory, Fleet } from "./fleet.ts";
 import { DAY, fail, HOUR, MINUTE, MONDAY, SECOND } from "./support.ts";
@@ -101,41 +101,15 @@ describe("after an edit", () => {
     expect([fleet.starts, fleet.errors]).toEqual([[8 * 60, 33 * 60], []]);
   });
 
-  test("a run that keeps failing is repeated, and the due time that had passed is still left alone", async () => {
-    const fleet = new Fleet(AT_EIGHT);
-    const old = fleet.add(fail);
-    await fleet.advanceTo(14 * HOUR);
-    await fleet.stop(old);
-
-    fleet.add(fail, AT_NINE);
-    await fleet.advanceTo(DAY);
-
-    expect([new Set(fleet.starts), fleet.delays.at(-1)]).toEqual([new Set([8 * 60]), 6 * 3600]);
-  });
-
-  test("a failed run is left alone once the old schedule would have been due again", async () => {
+  test("that moves the due time past a failed run, that run is left alone, and is overdue", async () => {
     const fleet = new Fleet(AT_EIGHT);
     const old = fleet.add(fail);
     await fleet.advanceTo(8 * HOUR + SECOND);
     await fleet.stop(old);
 
-    await serve(fleet, 32.5 * HOUR, 32.9 * HOUR, AT_NINE);
+    await serve(fleet, 14 * HOUR, DAY, AT_NINE);
 
-    expect(fleet.starts).toEqual([8 * 60]);
-  });
-
-  test.for([
-    { limit: "`wait`", before: "0 8 * * *", after: { cron: "0 22 * * *", wait: "10m" }, deployAt: 22.1 * HOUR },
-    { limit: "32 days", before: "0 8 1 */3 *", after: { cron: "0 8 * * *" }, deployAt: 78 * DAY },
-  ] as const)("a failed run is left alone after $limit", async ({ before, after, deployAt }) => {
-    const fleet = new Fleet({ cron: before, repeatable: true }, Date.UTC(2027, 0, 1));
-    const old = fleet.add(fail);
-    await fleet.advanceTo(8 * HOUR + SECOND);
-    await fleet.stop(old);
-
-    await serve(fleet, deployAt, deployAt + MINUTE, after);
-
-    expect(fleet.starts).toEqual([8 * 60]);
+    expect([fleet.starts, await isOverdue(fleet.rival, "x", AT_NINE)]).toEqual([[8 * 60], true]);
   });
 
   test("a due time is made up for once the old schedule would have been due", async () => {
@@ -147,13 +121,13 @@ describe("after an edit", () => {
     expect(fleet.starts).toEqual([8 * 60, 33 * 60]);
   });
 
-  test.for(["0 7 * * *", "5 8 * * *"])("to %s, an interrupted run is finished under its own time", async (cron) => {
+  test("to an earlier time, an interrupted run is finished under its own time", async () => {
     const fleet = new Fleet(AT_EIGHT);
     const old = fleet.add(fleet.workFor(10 * MINUTE));
     await fleet.advanceTo(8.1 * HOUR);
     await fleet.stop(old);
 
-    await serve(fleet, 8.1 * HOUR, 9 * HOUR, { cron });
+    await serve(fleet, 8.1 * HOUR, 9 * HOUR, { cron: "0 7 * * *" });
 
     expect([fleet.starts, await fleet.isFinished()]).toEqual([[8 * 60, 8 * 60], true]);
   });

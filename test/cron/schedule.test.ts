@@ -4,7 +4,7 @@ import { runScheduled, schedule } from "../../src/cron.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
 import { createFleetWithHistory, Fleet } from "./fleet.ts";
-import { DAY, FAILURE, fail, HOUR, MINUTE, MONDAY } from "./support.ts";
+import { DAY, FAILURE, fail, HOUR, MINUTE } from "./support.ts";
 
 const EVERY_MINUTE = { cron: "* * * * *" };
 const HOURLY = { cron: "0 * * * *" };
@@ -232,80 +232,6 @@ describe("the clock", () => {
 });
 
 describe("errors", () => {
-  function spyOnLog() {
-    const log = vi.spyOn(console, "error").mockImplementation(() => {});
-    onTestFinished(() => log.mockRestore());
-    return log;
-  }
-
-  test.for([
-    { handler: "no onError", onError: undefined, start: MONDAY + DAY },
-    { handler: "an onError that rejects", onError: () => Promise.reject(new Error("no")), start: MONDAY + 2 * DAY },
-  ])("go to the default log with $handler, even with onEvent", async ({ onError, start }) => {
-    const log = spyOnLog();
-    const fleet = new Fleet({ ...HOURLY, onError }, start);
-    fleet.add(fail);
-
-    await fleet.advanceTo(2.5 * HOUR);
-
-    expect(log.mock.calls).toEqual(
-      Array(2).fill([expect.stringMatching(/^holdfast: Scheduled job "x" failed: failed at /)]),
-    );
-  });
-
-  const REFUSED = Object.assign(new AggregateError([]), { code: "ECONNREFUSED" });
-  function countInvoices(): Error {
-    return new TypeError("no rows");
-  }
-
-  test.for([
-    { detail: "code", error: REFUSED, expected: "(code ECONNREFUSED)", day: 4 },
-    { detail: "cause's code", error: new Error("no", { cause: REFUSED }), expected: "(cause: ECONNREFUSED)", day: 5 },
-    { detail: "cause's message", error: new Error("no", { cause: FAILURE }), expected: "(cause: failed)", day: 6 },
-    { detail: "first stack frame", error: countInvoices(), expected: "no rows at countInvoices (", day: 7 },
-  ])("are logged with their $detail, but without their other members", async ({ error, expected, day }) => {
-    const log = spyOnLog();
-    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + day * DAY);
-    const request = { headers: { authorization: "s3cret" } };
-    fleet.add(() => Promise.reject(Object.assign(error, { request })));
-
-    await fleet.advanceTo(1.5 * HOUR);
-
-    expect(log.mock.calls).toEqual([[expect.stringContaining(expected)]]);
-    expect(`${log.mock.calls}`).not.toContain("s3cret");
-  });
-
-  test.for([
-    { mistake: "a login in its URL", url: "http://user:s3cret@127.0.0.1/", day: 8 },
-    { mistake: "a space in its password", url: "http://user:my s3cret word@127.0.0.1/", day: 11 },
-    { mistake: "a key in place of its URL", url: "sk_s3cret", day: 12 },
-    { mistake: "no base URL", url: "undefined/hooks/s3cret?key=s3cret", day: 9 },
-    { mistake: "a line break in a header", url: "http://127.0.0.1/", key: 'Basic s3cret\n"s3cret', day: 10 },
-  ])("are logged without the secret of a request with $mistake", async ({ url, key = "", day }) => {
-    const log = spyOnLog();
-    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + day * DAY);
-    fleet.add(() =>
-      Promise.try(() => new Request(url, { headers: { "x-api-key": key } })).catch((cause) => {
-        throw new Error("no report", { cause });
-      }),
-    );
-
-    await fleet.advanceTo(1.5 * HOUR);
-
-    expect(log.mock.calls).toEqual([[expect.stringMatching(/\(cause: .*(URL|Headers)/)]]);
-    expect(`${log.mock.calls}`).not.toContain("s3cret");
-  });
-
-  test("that cannot be converted to a string do not end the schedule", async () => {
-    const log = spyOnLog();
-    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + 3 * DAY);
-    fleet.add(() => Promise.reject(Object.create(null)));
-
-    await fleet.advanceTo(2.5 * HOUR);
-
-    expect(log).toHaveBeenCalledTimes(2);
-  });
-
   test.for<[unknown, RegExp]>([
     [() => {}, /Options go before the job: schedule/],
     [{}, /"cron" must be a cron expression/],

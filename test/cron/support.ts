@@ -65,3 +65,6 @@ export class Schedule {
 
 /** A job that returns normally as soon as its signal aborts. */
 export const untilAborted: Job = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));
+
+/** A job that leaves only its start on record, with neither a finish nor a failure. */
+export const releaseEarly: Job = (lease) => lease.release();

@@ -6,7 +6,7 @@ import { failsWith } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
 import { onlyForCommand, virtualQuorum } from "../support/virtual/quorum.ts";
-import { DAY, FAILURE, fail, HOUR, type Job, MINUTE, MONDAY, Schedule, SECOND, startClockAt } from "./support.ts";
+import { DAY, fail, HOUR, type Job, MINUTE, MONDAY, releaseEarly, Schedule, SECOND, startClockAt } from "./support.ts";
 
 /** The clock starts on a Monday at midnight. */
 function setUp(...options: Parameters<typeof virtualLocks>) {
@@ -366,6 +366,9 @@ describe("options", () => {
     [{ at: new Date(second + 62 * SECOND) }, /over a minute ahead/],
     [{ at: new Date(second - 33 * DAY) }, /over 32 days ago/],
     [{ at: { scheduledAt: "2026-11-01" } }, /"at" must be a valid Date/],
+    [{ at: { scheduledAt: "2026-11-01T00:00:00" } }, /"at" must be a valid Date/],
+    [{ cron: "CRON_TZ=Europe/Berlin 0 8 * * *" }, /"cron" must be .* "timeZone"/],
+    [{ cron: "TZ=UTC 0 8 * * *" }, /"cron" must be .* "timeZone"/],
     [{ cron: 5 }, /"cron" must be a cron expression/],
     [{ cron: "0 8 * *" }, /"cron" must be a cron expression with five fields/],
     [{ cron: "61 * * * *" }, /invalid value for minute/],
@@ -493,7 +496,7 @@ describe.for([
 
     await all.clock.runUntilSettled(deleteResult(all.locks, "x"));
 
-    expect([await schedule.call({}, fail), await schedule.call()]).toEqual([FAILURE, false]);
+    expect([await schedule.call({}, releaseEarly), await schedule.call()]).toEqual([true, false]);
   });
 
   test.for(["rates", { cron: 1, runs: "none" }, { cron: 1, runs: [[1]] }, { cron: 1, owner: 1, runs: [] }])(

@@ -68,14 +68,15 @@ describe("bun-cron", () => {
       chat.calls.length === 1 ? { status: 500, body } : new Promise(() => {}),
     );
     expect(await tick("fails", chat.url).ended).toMatchObject({ code: 1 });
-    expect(await tick("fails", chat.url).ended).toMatchObject(TAKEN);
+    const refused = { code: 1, printed: expect.stringContaining("has failed") };
+    expect(await tick("fails", chat.url).ended).toMatchObject(refused);
     for (const signal of ["SIGKILL", "SIGTERM"] as const) {
       const before = chat.calls.length;
       const running = tick(signal, chat.url);
       await chat.called(before + 1);
       running.kill(signal);
       expect(await running.ended).toMatchObject(signal === "SIGTERM" ? { code: 1 } : { signal });
-      expect(await tick(signal, chat.url).ended).toMatchObject(TAKEN);
+      expect(await tick(signal, chat.url).ended).toMatchObject(signal === "SIGTERM" ? refused : TAKEN);
     }
   });
 

@@ -32,7 +32,7 @@ describe("cloudflare-cron", () => {
       expect(again.billed).toBe(documentedCost("cloudflare-cron", "Duplicate delivery"));
       expect(await deliver(1, 0)).toBe("ok");
     }
-    expect([await deliver(0, 90), await deliver(0, 90), await deliver(1, 90)]).toEqual(["exception", "ok", "ok"]);
+    expect([await deliver(0, 90), await deliver(0, 90), await deliver(1, 90)]).toEqual(Array(3).fill("exception"));
     expect(chat.calls).toHaveLength(4);
   });
 

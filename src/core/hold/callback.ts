@@ -8,11 +8,11 @@ import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts
 import type { ReleaseTerms } from "./release.ts";
 import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
 
-/** Runs the callback, and then releases the lock. `onSuccess` prepares that release, unless the callback has failed. */
+/** Runs the callback, and then releases the lock. `prepareRelease` must not reject. */
 export async function runAndRelease<T>(
   hold: Hold,
   callback: (lease: Lease) => T | PromiseLike<T>,
-  onSuccess?: () => Promise<ReleaseTerms>,
+  prepareRelease?: (ending: "returned" | "threw") => Promise<ReleaseTerms>,
 ): Promise<T> {
   let result: T;
   try {
@@ -22,12 +22,13 @@ export async function runAndRelease<T>(
     if (!hold.acceptsEventStream) rejectEventStream(hold, result);
   } catch (error) {
     abortFailedWork(hold, error);
+    const terms = prepareRelease ? await prepareRelease("threw") : undefined;
     // The callback's error matters more than a loss or a failed release.
-    if (!hold.isLeftToExpire) await hold.releaseQuietly();
+    if (!hold.isLeftToExpire) await hold.releaseQuietly(terms);
     throw restoreAbortReason(error, lossOf(hold.signal()));
   }
 
-  const terms = onSuccess ? await onSuccess() : undefined;
+  const terms = prepareRelease ? await prepareRelease("returned") : undefined;
   const loss = await hold.releaseQuietly(terms);
   if (loss) throw lostErrorWithResult(loss, result);
   return result;

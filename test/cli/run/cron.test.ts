@@ -68,19 +68,24 @@ test.concurrent.for([
 });
 
 test.concurrent.for([
-  { how: "fails", command: ["sh", "-c", "exit 7"], ending: { code: 7 } },
-  { how: "is killed", command: ["sh", "-c", "kill $$"], ending: { signal: "SIGTERM" } },
-  { how: "is missing", command: ["no-such-program"], ending: { code: 127 } },
+  { how: "fails", rest: ["--", "sh", "-c", "exit 7"], ending: { code: 7 } },
+  { how: "is killed", rest: ["--", "sh", "-c", "kill $$"], ending: { signal: "SIGTERM" } },
+  { how: "is missing", rest: ["--", "no-such-program"], ending: { code: 127 } },
+  { how: "reaches --max-hold", rest: ["--ttl", "8s", "--max-hold", "8s", "--", "sleep", "60"], ending: { code: 114 } },
 ])(
-  "a command that $how leaves its run unfinished and its lock free, and is not repeated",
-  async ({ command, ending }) => {
+  "a command that $how is recorded as failed and frees its lock, so a retry exits with 2",
+  async ({ rest, ending }) => {
     const name = fresh();
-    const args = [...HERE, ...runWithCron(name, "--", ...command)];
+    const args = [...HERE, ...runWithCron(name, ...rest)];
 
     expect(await holdfast(args)).toMatchObject(ending);
 
-    expect([await isFinished(name), (await application.query(name)).held]).toEqual([false, false]);
-    expect(await holdfast(args)).toMatchObject({ code: 0 });
+    expect(await lastRun(application, name)).toMatchObject({ failedAt: expect.any(Date), finishedAt: undefined });
+    expect((await application.query(name)).held).toBe(false);
+    expect(await holdfast(args)).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/has failed.* without --cron/),
+    });
   },
 );
 
@@ -135,7 +140,7 @@ test.concurrent("a finish that Redis refuses to store warns", async () => {
   await client.send("CONFIG", "SET", "maxmemory", "1");
   run.child.stdin?.end("\n");
 
-  expect(await run.finished).toMatchObject({ code: 0, stderr: expect.stringMatching(/not recorded as finished.*OOM/) });
+  expect(await run.finished).toMatchObject({ code: 0, stderr: expect.stringMatching(/end is not recorded.*OOM/) });
 });
 
 test.concurrent("a signal during the wait starts nothing", async () => {

@@ -93,12 +93,12 @@ test.each([CRON, KUBERNETES, SYSTEMD])(
 test.each([
   { outcome: "fails", job: "process.exitCode = 1;", code: 1, limit: "--max-hold 1h" },
   { outcome: "hangs", job: "setInterval(() => {}, 1000);", code: 114, limit: "--ttl 2s --max-hold 2s" },
-])("a job that $outcome exits with $code, and a late machine skips it", async ({ job, code, limit }) => {
+])("a job that $outcome exits with $code, and a late machine with 2", async ({ job, code, limit }) => {
   const script = SCRIPT.replace("--max-hold 1h", limit);
   const { run } = await install(CRON, { "daily.sh": script, "job.sh": `${JOB}echo next step`, "report.js": job });
 
   expect(await run()).toMatchObject({ code });
-  expect(await run()).toEqual(SKIPPED);
+  expect(await run()).toMatchObject({ code: 2, output: expect.stringContaining("has failed") });
 });
 
 test("a manual run waits for a scheduled one, and SIGTERM stops that job and frees its lock", async () => {
@@ -135,7 +135,7 @@ test("the script fails without a prefix, and staging's run does not make product
   expect([await run({ LOCK_PREFIX: "lock-staging:" }), await run()]).toEqual([RAN, RAN]);
 });
 
-test("neither scheduler retries, because the retry would skip the job and succeed", () => {
+test("neither scheduler retries, because the retry of a killed run would skip the job and succeed", () => {
   expect(valueAfter(CRON_JOB, "backoffLimit: ")).toBe("0");
   expect(valueAfter(CRON_JOB, "restartPolicy: ")).toBe("Never");
   expect(SERVICE).not.toContain("Restart=");

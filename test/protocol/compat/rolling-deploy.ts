@@ -106,6 +106,21 @@ export function testRollingDeploy(
       expect(await versions.theirs.lastRun(theirs, name)).toMatchObject({ owner: "worker 7" });
     });
 
+    test("read each other's failed run, and finish it", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("failed job");
+      const at = new Date(new Date().setMilliseconds(0));
+      const fail = () => Promise.reject(new Error("no report"));
+      await expect(versions.ours.runScheduled(ours, name, { at }, fail)).rejects.toThrow("no report");
+
+      // The release neither records a failure nor reads one.
+      expect(await versions.theirs.runScheduled(theirs, name, { at }, () => {})).toBe(false);
+      expect(await versions.theirs.runScheduled(theirs, name, { at, repeatable: true }, () => {})).toBe(true);
+
+      expect(await versions.ours.runScheduled(ours, name, { at }, () => {})).toBe(false);
+      expect(await versions.ours.lastRun(ours, name)).toMatchObject({ at, finishedAt: expect.any(Date) });
+    });
+
     test("notice a forced release, and leave the next holder alone", async () => {
       const [ours, theirs] = openBoth();
       const name = nameFor("force");

@@ -7,7 +7,7 @@ import { root } from "./markdown.ts";
 
 /** The packages that a program can import, by the folder that installs them. */
 const PACKAGES: Record<string, string[]> = {
-  ".": ["@types/node", "ioredis", "pg", "vitest"],
+  ".": ["@types/node", "ioredis", "pg", "vite", "vitest"],
   "test/docs": [
     "@nestjs",
     "@types/express",

@@ -20,8 +20,11 @@ export function testScheduledRuns(scenario: Scenario): void {
       equal(ran.sort().join(), "false,true", "which calls ran the job");
 
       await runAt(locks, later, fail).catch(() => {});
-      equal((await lastRun(otherLocks, "x"))?.finishedAt, undefined, "the finish of a failed run");
-      equal(await runAt(otherLocks, later, succeed), false, "a duplicate of the failed run");
+      const failed = await lastRun(otherLocks, "x");
+      equal(failed?.finishedAt, undefined, "the finish of a failed run");
+      ok(failed?.failedAt, "the failure is not on record");
+      const duplicate = await runAt(otherLocks, later, succeed).catch(({ code }) => code);
+      equal(duplicate, "OPTIONS", "a duplicate of the failed run");
       equal(await runAt(otherLocks, { ...later, repeatable: true }, succeed), true, "its repeat");
 
       // This must leave the history alone.

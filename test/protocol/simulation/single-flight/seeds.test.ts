@@ -58,6 +58,7 @@ test("no scheduled run starts twice, overlaps another or is skipped silently", a
   for (const what of [
     "ran",
     "skipped",
+    "refused",
     "repeat",
     "fault: crash",
     "fault: unanswered",
@@ -83,4 +84,12 @@ test("the simulation detects a start that is forgotten", async () => {
   const { failed } = await simulateSeeds(30, (seed) => simulateScheduledRuns(seed, expireSoon));
 
   expect(failed.join()).toContain("has started twice");
+});
+
+test("the simulation detects a failure that is not recorded", async () => {
+  const dropFailure = (args: string[]) => args.map((arg) => arg.replace(/"failedAt":\d+,/, ""));
+
+  const { failed } = await simulateSeeds(150, (seed) => simulateScheduledRuns(seed, dropFailure));
+
+  expect(failed.join()).toContain("succeeded for a failed run");
 });

@@ -76,6 +76,11 @@ export class World {
     });
   }
 
+  /** What each server has stored as the lock's result. */
+  readResults(): (string | undefined)[] {
+    return this.#servers.map((server) => server.entries().find(({ key }) => key === "result.qdb:lock:x")?.value);
+  }
+
   /** `maxSkew` is how far its wall clock may be off, in milliseconds. */
   client(id: number, maxSkew = 1e6): Client {
     const random = this.#random;
