@@ -197,3 +197,37 @@ test("a leader is an active hold during each term, and a standby is not", async 
 
   expect(counts).toEqual([1, 0, 1, 0]);
 });
+
+test("a hung callback stays an active hold after the default maxHold, until it returns", async () => {
+  const { traced, clock, points } = watching();
+  const work = Promise.withResolvers<void>();
+  const call = rejection(traced.request("a", () => work.promise));
+
+  await clock.advance("20m");
+  expect(only(await points(), "holdfast.hold.active")).toMatchObject([{ value: 1 }]);
+
+  work.resolve();
+  await clock.runUntilSettled(call);
+  expect(only(await points(), "holdfast.hold.active")).toMatchObject([{ value: 0 }]);
+  expect(only(await points(), "holdfast.hold.duration")).toMatchObject([{ value: 1200 }]);
+});
+
+test("an early release ends the hold, whose duration still gets the callback's error", async () => {
+  const { traced, clock, points } = watching();
+  let active: unknown;
+
+  await rejection(
+    traced.request("a", async (lease) => {
+      await clock.advance("2s");
+      await lease.release();
+      active = only(await points(), "holdfast.hold.active")[0]?.value;
+      await clock.advance("5s");
+      throw new RangeError("no");
+    }),
+  );
+
+  expect(active).toBe(0);
+  expect(only(await points(), "holdfast.hold.duration")).toEqual([
+    { attributes: { "holdfast.outcome": "released", "error.type": "RangeError" }, value: 2, count: 1 },
+  ]);
+});
