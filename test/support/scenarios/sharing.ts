@@ -16,6 +16,17 @@ export function testSharing(scenario: Scenario): void {
     },
   );
 
+  scenario("a permit's owner may contain a NUL", async ({ locks, otherLocks, assertFree, isQuorum }) => {
+    const options = { limit: 2, owner: "tenant\0job" };
+    if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", options));
+
+    await locks.acquire("x", options);
+
+    equal((await otherLocks.query("x")).holders[0]?.owner, options.owner, "the owner");
+    equal(await otherLocks.forceRelease("x", { owner: options.owner }), true, "forceRelease()");
+    await assertFree("x", "after forceRelease()");
+  });
+
   scenario("a weight takes several permits, all or none", async ({ locks, otherLocks, assertFree, isQuorum }) => {
     const heavy = { limit: 5, weight: 3, ttl: "1m" };
     if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", heavy));
