@@ -194,6 +194,7 @@ test("a tool's result is kept if the provider refuses the following step", async
 
 const ENDLESS = "Write an essay";
 const REPLY = "A reply";
+const USAGE = { input_tokens: 1, output_tokens: 1 };
 
 /** What the model does before it writes its text. The provider refers to each of these by its ID in later turns. */
 const ITEMS = [
@@ -204,6 +205,17 @@ const ITEMS = [
 function sendEvent(response: ServerResponse, type: string, fields: object): void {
   response.write(`data: ${JSON.stringify({ type: `response.${type}`, ...fields })}\n\n`);
 }
+
+/** How a reply can end halfway, by the text of the message that asks for it. */
+const FAILURES: Record<string, (response: ServerResponse) => void> = {
+  "a failed response"(response) {
+    const failure = { error: { code: "server_error", message: "Failed" }, usage: USAGE };
+    sendEvent(response, "failed", { sequence_number: 9, response: failure });
+    response.end();
+  },
+  "an early end": (response) => response.end(),
+  "a dropped connection": (response) => response.write("\n", () => response.destroy()),
+};
 
 /** Like OpenAI's Responses API, this only remembers the items of a response that has completed. */
 async function startApi(firstItem: object): Promise<{ url: string; inputs: string[] }> {
@@ -224,10 +236,13 @@ async function startApi(firstItem: object): Promise<{ url: string; inputs: strin
     sendEvent(response, "output_item.done", { output_index: 0, item });
     sendEvent(response, "output_item.added", { output_index: 1, item: message });
     sendEvent(response, "output_text.delta", { output_index: 1, item_id: message.id, delta: REPLY });
-    if (JSON.stringify(input.at(-1)).includes(ENDLESS)) return;
+    const question = JSON.stringify(input.at(-1));
+    const [, fail] = Object.entries(FAILURES).find(([text]) => question.includes(text)) ?? [];
+    if (fail) return fail(response);
+    if (question.includes(ENDLESS)) return;
 
     sendEvent(response, "output_item.done", { output_index: 1, item: message });
-    sendEvent(response, "completed", { response: { usage: { input_tokens: 1, output_tokens: 1 } } });
+    sendEvent(response, "completed", { response: { usage: USAGE } });
     storedIds.add(item.id).add(message.id);
     return response.end();
   });
@@ -236,13 +251,15 @@ async function startApi(firstItem: object): Promise<{ url: string; inputs: strin
   return { url: server.url, inputs };
 }
 
-test.for(ITEMS)("the chat continues after a Stop that follows an item of the type $type", async (item) => {
+async function createOpenAiChat(item: object) {
   const api = await startApi(item);
-  await using locks = createLocks(memory());
+  const locks = createLocks(memory());
+  onTestFinished(() => locks.close());
   let history: UIMessage[] = [];
   const route = await loadRoute(sampleBody("chat.ts"), "POST", {
     locks,
     model: createOpenAI({ baseURL: api.url, apiKey: "local" })("gpt-5"),
+    streamText: (options: { model: never; messages: never }) => ai.streamText({ ...options, onError() {} }),
     loadChat: async () => history,
     async saveChat(_id: string, messages: UIMessage[]) {
       history = structuredClone(messages);
@@ -253,18 +270,33 @@ test.for(ITEMS)("the chat continues after a Stop that follows an item of the typ
   async function send(text: string): Promise<boolean> {
     const body = JSON.stringify({ id: "42", message: { role: "user", parts: [{ type: "text", text }] } });
     const response = await route(new Request("https://app.example/", { method: "POST", body }));
-    if (text !== ENDLESS) return (await response.text()).includes(REPLY);
+    if (text !== ENDLESS) return (await response.text().catch(() => "")).includes(REPLY);
 
     const reader = (response.body as ReadableStream).pipeThrough(new TextDecoderStream()).getReader();
     await expect.poll(async () => (await reader.read()).value, { interval: 0 }).toContain(REPLY);
     await reader.cancel();
     return true;
   }
+  return { api, send };
+}
+
+test.for(ITEMS)("the chat continues after a Stop that follows an item of the type $type", async (item) => {
+  const { api, send } = await createOpenAiChat(item);
 
   await send("Hello");
   await send(ENDLESS);
 
   expect(await send("Make it short")).toBe(true);
   expect(api.inputs.at(-1)).toContain(ENDLESS);
+  expect(api.inputs.at(-1)).toContain("item_1");
+});
+
+test.for(Object.keys(FAILURES))("the chat continues after %s", async (failure) => {
+  const { api, send } = await createOpenAiChat({ type: "reasoning" });
+
+  await send("Hello");
+  await send(failure);
+
+  expect(await send("Try again")).toBe(true);
   expect(api.inputs.at(-1)).toContain("item_1");
 });
