@@ -31,7 +31,6 @@ function addressOf(node: IoredisClient): string {
   return `${host}:${port}`;
 }
 
-/** Omits a shard that the client has not discovered, because `Transport.nodes` is synchronous and cannot ask Redis. */
 function listShards(cluster: Cluster): Shard[] {
   // A redirection overwrites the primary of a whole range of slots until they are reloaded, so the nodes count too.
   const addresses = cluster.status === "ready" ? cluster.nodes("master").map(addressOf) : [];
@@ -63,6 +62,16 @@ function createShardTransport(cluster: Cluster, shard: Shard): Transport {
     scannedNode = node;
     return reply;
   });
+}
+
+/** An idle client does not learn of a new shard by itself. */
+export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
+  if (cluster.status === "end" || !hasSlotMap(cluster)) return;
+  // It has never been connected, so it has no shards at all.
+  if (cluster.slots.length === 0) return;
+
+  const error = await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
+  if (error) throw error;
 }
 
 /** Returns one transport for each shard. */

@@ -25,6 +25,8 @@ export function createClientTransport(client: AnyNodeRedisClient): Transport {
   return backlogOf(client).transport(withClosedCheck(client, createCheckedSender(client)));
 }
 
+type SlotRange = [first: number, last: number, primary: [host: string, port: number, id: string]];
+
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
   const send: SendCommand = async ({ words, key }) => {
     try {
@@ -36,18 +38,25 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
     }
   };
 
+  // `nodeClient` connects on first use.
+  const sendTo = async (node: object, words: string[]) =>
+    ((await cluster.nodeClient(node)) as NodeRedisClient).sendCommand(words, STRING_REPLIES);
+
   return {
     ...createRedisTransport(cluster, withClosedCheck(cluster, send)),
-    nodes: () => {
-      // This omits a shard that the client has not discovered, because `nodes` is synchronous and cannot ask Redis.
-      const transports = cluster.masters.map((node) => {
-        // `nodeClient` connects on first use.
-        const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
-        return createRedisTransport(node, async ({ words }) =>
-          (await getNodeClient()).sendCommand(words, STRING_REPLIES),
-        );
-      });
-      return primariesOrPlaceholder(transports);
+    nodes: () =>
+      primariesOrPlaceholder(
+        cluster.masters.map((node) => createRedisTransport(node, ({ words }) => sendTo(node, words))),
+      ),
+    // node-redis has no public way to reload its slots.
+    async refreshNodes() {
+      const [node] = cluster.masters;
+      const ranges = (node ? await sendTo(node, ["CLUSTER", "SLOTS"]) : []) as SlotRange[];
+      const primaries = new Set(ranges.map(([_first, _last, [_host, _port, id]]) => id));
+      if (primaries.size <= cluster.masters.length) return;
+
+      const details = { definitive: true, hint: "Connect a new client to list its locks" };
+      throw new AdapterError("the cluster has a shard that this client has not discovered", details);
     },
   };
 }
