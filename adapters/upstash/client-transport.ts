@@ -95,6 +95,11 @@ function explainPipelineError(error: unknown, args: string[]): never {
     });
   }
 
+  // The client drops the status of a response that is not JSON.
+  if (Object(error).name === "UpstashJSONParseError") {
+    throw new AdapterError(message, { hint: "Upstash or a gateway is unavailable, unless the URL is wrong" });
+  }
+
   // Upstash also refuses to send a response that is too large, after it has executed the batch.
   const isTooLarge = /^(Command failed: )?ERR max (request|response) size/.test(message);
   if (isTooLarge && args.join("").length < SMALL_COMMAND) {

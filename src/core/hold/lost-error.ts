@@ -5,7 +5,7 @@ import type { Signal } from "../../api/signal.ts";
 const EXPLANATIONS: Record<LostReason, string> = {
   expired: 'it expired. Increase "ttl", enable "renew", or avoid blocking the event loop',
   unreachable: "it expired because it could not be renewed",
-  deleted: "its key disappeared. Check for eviction, a failover, a DEL or a dropped lock table",
+  deleted: "its key disappeared. Check for a restart, eviction, a failover, a DEL or a dropped lock table",
   taken: "it was taken by another caller or force-released",
   "max-hold": 'it was held for longer than "maxHold". Increase "maxHold" or call extend()',
   closed: "close() was called",

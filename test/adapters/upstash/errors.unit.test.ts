@@ -25,6 +25,20 @@ test.each([
   expect(fetch).toHaveBeenCalledOnce();
 });
 
+describe.for([
+  { client: "fetch", connect: () => upstash({ url, token }) },
+  { client: "an @upstash/redis client", connect: () => upstash(new UpstashRedis({ url, token })) },
+])("through $client", ({ connect }) => {
+  test.for([429, 502])("a gateway's page with the status %i is reported as an outage", async (status) => {
+    const attempt = () => failsWith("BACKEND", createLocks(connect(), { onEvent() {} }).query("a"));
+
+    const { message } = await withOwnFetch(responding(status, "<html>Sorry</html>"), attempt);
+
+    expect(message).toContain("Upstash or a gateway is unavailable");
+    expect(message).not.toContain("Check that Redis is running");
+  });
+});
+
 test("a gateway's timeout is retried, even with a JSON error", async () => {
   const fetch = vi.fn<Fetch>(async () => ({ status: 408, text: async () => '{"error":"Request Timeout"}' }));
   const clock = virtualClock();

@@ -425,7 +425,7 @@ test.concurrent("checks Upstash over REST, continuing after a gateway error but 
   const ok = { status: "ok" };
   expect(await diagnose(address)).toMatchObject({ code: 0, findings: { locks: ok, version: ok } });
   const answered = await meets("badGateway", "INFO");
-  expect(answered).toMatchObject({ code: 0, stdout: has("HTTP 502 (not an Upstash response)") });
+  expect(answered).toMatchObject({ code: 0, stdout: has("HTTP 502: Upstash or a gateway is unavailable") });
   for (const name of ["TIME", "EVAL", "INFO"]) {
     const { code, stdout } = await meets("stall", name);
     expect({ name, code }).toEqual({ name, code: 3 });
