@@ -135,6 +135,7 @@ function installProgram({ path, program, job }: Handler, connectionGrace = "60_0
 function environment(workUrl: string): Record<string, string> {
   return {
     REDIS_URL: redisServer.url,
+    LOCK_PREFIX: "lock:",
     DATABASE_URL: postgresServer.url,
     WORK_URL: workUrl,
     WAREHOUSE_URL: workUrl,

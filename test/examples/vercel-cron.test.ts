@@ -68,9 +68,9 @@ console.log(JSON.stringify([answer.status, await answer.text()]));`,
     }
 
     expect(await callWith({})).toEqual(["Sent", "Skipped"]);
-    expect(await callWith({ VERCEL_TARGET_ENV: "production" })).toEqual(["Skipped", "Skipped"]);
+    expect(await callWith({})).toEqual(["Skipped", "Skipped"]);
 
-    expect(await callWith({ VERCEL_TARGET_ENV: "staging" })).toEqual(["Sent", "Skipped"]);
+    expect(await callWith({ LOCK_PREFIX: "lock-staging:" })).toEqual(["Sent", "Skipped"]);
     expect(await stopAndListRequests(chat)).toEqual(["POST /chat", "POST /chat"]);
   });
 

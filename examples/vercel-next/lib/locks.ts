@@ -7,7 +7,11 @@ let locks: Locks | undefined;
 
 /** Creates the locks on first use, so that a build needs no credentials. */
 export function getLocks(): Locks {
+  const prefix = process.env.LOCK_PREFIX;
+  if (!prefix) throw new Error("Set LOCK_PREFIX");
+
   locks ??= createLocks(upstash.fromEnv(process.env), {
+    prefix,
     owner: `${hostname()}:${process.pid}`,
     ttl: "20s",
     // Keeps the function alive until the release, even after a disconnect.

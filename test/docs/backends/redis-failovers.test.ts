@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { Redis } from "ioredis";
 import { createSentinel } from "redis";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -23,7 +24,8 @@ async function runExample(port: number): Promise<Locks> {
     .replace('"mymaster"', '"it"')
     .replace('"sentinel.internal", port: 26379', `"127.0.0.1", port: ${port}`);
   expect(local).toContain(`"127.0.0.1", port: ${port}`);
-  const globals = { Redis, clientOptions, createLocks, ioredis, console: { error() {} } };
+  const process = { env: { LOCK_PREFIX: "lock:" } };
+  const globals = { Redis, clientOptions, createLocks, hostname, ioredis, process, console: { error() {} } };
   const example = new AsyncFunction(...Object.keys(globals), `${local}return { redis, locks };`);
   const { redis, locks }: { redis: Redis; locks: Locks } = await example(...Object.values(globals));
   onTestFinished(async () => {

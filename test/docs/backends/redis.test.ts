@@ -79,7 +79,7 @@ test.each([
   ["docs/migrating/libraries.md", "{ locks: createLocks(transport), lockClient }"],
 ])("the locks of %s survive the application's failed multi()", async (page, result) => {
   const { url, client } = await applicationClient();
-  const process = { env: { REDIS_URL: url } };
+  const process = { env: { REDIS_URL: url, LOCK_PREFIX: "lock:" } };
   const scope = { Redis, clientOptions, createLocks, hostname, ioredis, process, redis: client };
   const body = `{${sampleBody(page, "ioredis(")} return ${result};}`;
   const setUp = new AsyncFunction(...Object.keys(scope), body);

@@ -165,7 +165,7 @@ test.each([
   const { variables } = await startDevServer(command.replace(MANUAL_REDIS_URL, redis.url));
   const { log, request } = await startIsolates(1, variables, sourceOf());
 
-  const script = await startHolder(NODE_LOCKS, { REDIS_URL: redis.url });
+  const script = await startHolder(NODE_LOCKS, { REDIS_URL: redis.url, LOCK_PREFIX: "lock:" });
 
   const response = request(0);
   await using observer = createLocks(upstash.fromEnv(variables));

@@ -25,7 +25,7 @@ async function startServer() {
   const command = findSample(NODE_PAGE, "node server.ts")
     .replace(/^docker .*\n/, "")
     .replace(MANUAL_REDIS_URL, redis.url);
-  expect(command).toMatch(/^REDIS_URL=/);
+  expect(command).toMatch(/^LOCK_PREFIX=\S+ REDIS_URL=/);
 
   return { redis, server: await startService(folder, ["/bin/sh", "-ec", command], {}) };
 }
@@ -61,7 +61,7 @@ test("a script that imports the locks exits", async () => {
   onTestFinished(() => redis.stop());
   const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./locks.ts"; console.log("seeded");' });
 
-  const script = startProcess(folder, [NODE, "seed.ts"], { REDIS_URL: redis.url });
+  const script = startProcess(folder, [NODE, "seed.ts"], { REDIS_URL: redis.url, LOCK_PREFIX: "lock:" });
 
   expect(await script.succeeds()).toBe("seeded\n");
 });
@@ -75,7 +75,7 @@ test("with --redis, the CLI locks on the other Redis, and its job keeps the cach
       console.log(url, await redis.exists("lock:report"));
       redis.disconnect();
     }`;
-  const command = builtCli(findSample(NODE_PAGE, "--redis LOCKS_URL"));
+  const command = builtCli(findSample(NODE_PAGE, "--redis LOCKS_URL").replace(/"\${LOCK_PREFIX:\?}" \\\s+/, "lock: "));
 
   const cli = startProcess(createNodeProject({ "report.js": job }), command, {
     REDIS_URL: cache.url,

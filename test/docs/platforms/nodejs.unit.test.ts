@@ -28,7 +28,7 @@ function prepareImport(page: string, REDIS_URL: string | undefined) {
     "holdfast/ioredis": { clientOptions, ioredis: () => memory() },
     ioredis: { Redis },
   };
-  const globals = { process: { env: { REDIS_URL }, pid: 7 } };
+  const globals = { process: { env: { REDIS_URL, LOCK_PREFIX: "lock:" }, pid: 7 } };
   return { connect, disconnect, load: () => sampleExports<LazyFile>(page, "function closeLocks(", modules, globals) };
 }
 

@@ -1,91 +1,94 @@
-/** Evaluates the manual's samples with the variables that a build or a deployment has. */
-import { expect, test, vi } from "vitest";
-import { memory } from "../../../adapters/memory.ts";
-import { upstash } from "../../../adapters/upstash.ts";
-import { createLocks, type Locks, type LocksOptions } from "../../../src/index.ts";
-import { sampleBody, sampleExports } from "../../support/docs/samples.ts";
+// Evaluates every `locks.ts` of the manual and the examples, with stand-ins for the packages that it imports.
+import { transformSync } from "esbuild";
+import { describe, expect, test, vi } from "vitest";
+import type { LocksOptions } from "../../../src/index.ts";
+import { blocksOf, pages, read } from "../../support/docs/markdown.ts";
+import { AsyncFunction, findSample, toFunctionBody } from "../../support/docs/samples.ts";
 
 type Variables = Record<string, string>;
 
-interface Sample {
-  getLocks(): Locks;
-}
+const isLocksFile = (code: string) => /^\/\/ (\w+\/)?locks\.ts\n|^export const locks = /m.test(code);
+const FILES = [
+  ...pages()
+    .filter(({ path }) => /^docs\/(platforms|backends|operate)\//.test(path))
+    .flatMap(blocksOf)
+    .filter(({ code }) => isLocksFile(code))
+    .map(({ page, line, code }) => ({ name: `${page}:${line}`, code })),
+  ...["examples/vercel-cron/api/_locks.ts", "examples/vercel-next/lib/locks.ts"].map((name) => ({
+    name,
+    code: read(name),
+  })),
+];
+const isForRedis = ({ code }: { code: string }) => /"holdfast\/(ioredis|node-redis|upstash)"/.test(code);
 
-const CREDENTIALS = { KV_REST_API_URL: "https://upstash.invalid", KV_REST_API_TOKEN: "token" };
-const PRODUCTION = { VERCEL_ENV: "production", VERCEL_TARGET_ENV: "production" };
-const PREVIEW = { VERCEL_ENV: "preview", VERCEL_TARGET_ENV: "preview" };
-const STAGING = { VERCEL_ENV: "preview", VERCEL_TARGET_ENV: "staging" };
+const ADDRESSES = { REDIS_URL: "url", DATABASE_URL: "url", MONGODB_URI: "url", MONGODB_DB: "app", HYPERDRIVE: {} };
 
-/** Imports the page's first sample that reads Upstash's variables, but keeps its locks in memory. */
-function importSample(page: string, env: Variables): Sample & { prefixes: unknown[] } {
-  const prefixes: unknown[] = [];
-  function createInMemory(_transport: unknown, options?: LocksOptions): Locks {
-    prefixes.push(options?.prefix);
-    return createLocks(memory({ wakeups: false }), options);
-  }
+/** Has every member, and can be called and constructed. */
+const anything: unknown = new Proxy(Object.bind(null), {
+  get: (_, key) => (key === "then" ? undefined : key === Symbol.toPrimitive ? () => "anything" : anything),
+  apply: () => anything,
+  construct: () => anything as object,
+});
 
-  const modules = {
-    holdfast: { createLocks: createInMemory },
-    "holdfast/upstash": { upstash },
-    "next/server": { after() {} },
-    "@vercel/functions": { waitUntil() {} },
+async function importFile(code: string, variables: Variables) {
+  const createLocks = vi.fn();
+  const env = { ...ADDRESSES, ...variables };
+  const imported = transformSync(code, { loader: "ts" }).code.match(/(?<=^import )[^;]*(?= from)/gm) ?? [];
+  const scope = {
+    ...Object.fromEntries((imported.join().match(/\w+/g) ?? []).map((name) => [name, anything])),
+    ...{
+      redis: anything,
+      createLocks,
+      env,
+      globalThis: {},
+      process: { env },
+      Deno: { env: new Map(Object.entries(env)) },
+    },
   };
-  const globals = { globalThis: {}, process: { env } };
-  return { ...sampleExports<Sample>(page, "fromEnv(process.env)", modules, globals), prefixes };
+
+  // The block lets a file declare its own `redis`, which a fragment only uses.
+  const body = `{${toFunctionBody(code)} return typeof getLocks === "function" ? getLocks : () => {}; }`;
+  const getLocks: () => void = await new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
+  return { createLocks, getLocks };
 }
 
-test.each(["docs/platforms/vercel.md", "docs/platforms/nextjs.md", "docs/api/upstash.md"])(
-  "without credentials, the module in %s only throws on first use",
-  (page) => {
-    const { getLocks } = importSample(page, PRODUCTION);
+async function readOptions(code: string, variables: Variables): Promise<LocksOptions> {
+  const { createLocks, getLocks } = await importFile(code, variables);
+  getLocks();
+  return createLocks.mock.lastCall?.[1];
+}
 
-    expect(getLocks).toThrow("UPSTASH_REDIS_REST_URL");
-  },
-);
-
-test.each<[Variables, string]>([
-  [PRODUCTION, "lock:"],
-  [{ VERCEL_ENV: "production" }, "lock:"],
-  [{ APP_ENV: "live" }, "lock-live:"],
-  [PREVIEW, "lock-preview:"],
-  [STAGING, "lock-staging:"],
-  [{ ...PREVIEW, APP_ENV: "production" }, "lock:"],
-])("with %j, the Next.js prefix is %s", async (env, prefix) => {
-  const { getLocks, prefixes } = importSample("docs/platforms/nextjs.md", { ...CREDENTIALS, ...env });
-
-  await getLocks().close();
-
-  expect(prefixes).toEqual([prefix]);
+test("the search finds the files", () => {
+  expect(FILES.filter(isForRedis).length).toBeGreaterThan(10);
 });
 
-test.each<Variables>([{}, { APP_ENV: "" }])("with %j, Next.js refuses to guess its prefix", (env) => {
-  const { getLocks } = importSample("docs/platforms/nextjs.md", { ...CREDENTIALS, ...env });
+describe.for(FILES.filter(isForRedis))("$name", ({ code }) => {
+  test("takes its prefix from LOCK_PREFIX, and sets an owner", async () => {
+    const options = await readOptions(code, { LOCK_PREFIX: "lock-staging:", VERCEL_TARGET_ENV: "production" });
 
-  expect(getLocks).toThrow("APP_ENV");
+    expect(options).toMatchObject({ prefix: "lock-staging:", owner: expect.any(String) });
+  });
+
+  test.for<Variables>([{}, { LOCK_PREFIX: "" }])("refuses to guess with %j", async (variables) => {
+    await expect(readOptions(code, variables)).rejects.toThrow("LOCK_PREFIX");
+  });
 });
 
-test.each<[Variables, string]>([
-  [PRODUCTION, "lock:"],
-  [PREVIEW, "lock:"],
-  [STAGING, "lock-staging:"],
-])("once previews are listed as live, the Vercel function's prefix with %j is %s", (env, prefix) => {
-  const code = sampleBody("lib/locks.ts", "const LIVE").replace('["production"]', '["production", "preview"]');
-  const scope = { process: { env: { ...CREDENTIALS, ...env } }, upstash, waitUntil() {}, createLocks: vi.fn() };
+test.for(FILES.filter((file) => !isForRedis(file)))("$name sets an owner, but no prefix", async ({ code }) => {
+  const { prefix, owner } = await readOptions(code, { LOCK_PREFIX: "lock-staging:" });
 
-  new Function(...Object.keys(scope), `${code} getLocks();`)(...Object.values(scope));
-
-  expect(scope.createLocks.mock.lastCall?.[1]).toMatchObject({ prefix });
+  expect([prefix, owner]).toEqual([undefined, expect.any(String)]);
 });
 
-test.each<[Variables, string]>([
-  [PRODUCTION, "lock:"],
-  [{ APP_ENV: "live" }, "lock:"],
-  [PREVIEW, "lock-preview:"],
-  [STAGING, "lock-staging:"],
-])("with %j, the Vercel function's prefix is %s", async (env, prefix) => {
-  const { getLocks, prefixes } = importSample("docs/platforms/vercel.md", { ...CREDENTIALS, ...env });
+const DOCSTRING = { name: "docs/api/upstash.md", code: findSample("docs/api/upstash.md", "getLocks") };
+const LAZY_FILES = [...FILES.filter(({ code }) => code.includes("getLocks")), DOCSTRING];
 
-  await getLocks().close();
+test.for(LAZY_FILES)("a build can import $name without any variable", async ({ code }) => {
+  const { createLocks } = await importFile(code, { REDIS_URL: "", DATABASE_URL: "" });
 
-  expect(prefixes).toEqual([prefix]);
+  expect(createLocks).not.toHaveBeenCalled();
+});
+
+test.for(["development", "test"])("Next.js needs no prefix with NODE_ENV=%s", async (NODE_ENV) => {
+  await expect(readOptions(findSample("app/locks.ts", "memory("), { NODE_ENV })).resolves.toBeDefined();
 });

@@ -42,7 +42,7 @@ function prepareProgram(code: string): Parameters<typeof startService> {
   const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
   const folder = createNodeProject({ "main.js": transformSync(source, { loader: "ts", tsconfigRaw }).code });
 
-  return [folder, [NODE, "main.js"], { REDIS_URL: server.url }];
+  return [folder, [NODE, "main.js"], { REDIS_URL: server.url, LOCK_PREFIX: "lock:" }];
 }
 
 async function terminate(child: RunningProcess): Promise<void> {

@@ -27,7 +27,7 @@ test("on holdfast dev, one of two requests syncs and the other is refused", asyn
   const devServer = await startDevServer(findSample(VERCEL_PAGE, "holdfast dev"));
   const folder = createNodeProject({
     ...withWorkUntilRefusal(FILES),
-    ".env": devServer.lines,
+    ".env": `${devServer.lines}LOCK_PREFIX=lock:`,
     "server.ts": SERVER,
   });
 
@@ -48,9 +48,10 @@ test("on the Edge runtime, the function syncs, unless another instance holds the
     "api/sync.ts": FILES["api/sync.ts"] + findSample(VERCEL_PAGE, 'runtime: "edge"'),
   });
   const stdin = { contents: EDGE_ENTRY, resolveDir: folder };
+  const env = { ...variables, LOCK_PREFIX: "lock:" };
   const runtime = new EdgeRuntime({
     initialCode: await bundleWithDist({ stdin, format: "iife", conditions: ["edge-light"] }),
-    extend: (context) => Object.assign(context, { process: { env: variables }, console: { log() {} } }),
+    extend: (context) => Object.assign(context, { process: { env }, console: { log() {} } }),
   });
   async function post(): Promise<string> {
     const response = await runtime.dispatchFetch(`http://localhost${SYNC_PATH}`, { method: "POST" });

@@ -14,7 +14,7 @@ const { programs, callers } = workerData as { programs: Program[]; callers: numb
 const done = async () => {};
 // The examples that run here create database clients, but never connect them.
 const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URI: "mongodb://db.invalid" };
-Object.assign(process.env, variables, urls, { MONGODB_DB: "app" });
+Object.assign(process.env, variables, urls, { MONGODB_DB: "app", LOCK_PREFIX: "lock:" });
 
 function inBase64(reply: unknown): unknown {
   if (Array.isArray(reply)) return reply.map(inBase64);

@@ -34,7 +34,7 @@ export interface Deployed {
   redis: RespClient;
   rest: RestServer;
   /** The environment variables that point a serverless function at the Redis. */
-  upstash: { UPSTASH_REDIS_REST_URL: string; UPSTASH_REDIS_REST_TOKEN: string };
+  upstash: { UPSTASH_REDIS_REST_URL: string; UPSTASH_REDIS_REST_TOKEN: string; LOCK_PREFIX: string };
   /** Stops the Redis for good, so later tests of this example cannot use it. */
   stopRedis(): Promise<void>;
 }
@@ -53,7 +53,11 @@ export function deployed(example: string, { whole = false }: { whole?: boolean }
     app.stopRedis = () => server.kill("SIGKILL");
     app.redis = respClient(server.url);
     app.rest = await startRestServer({ redisUrl: server.url });
-    app.upstash = { UPSTASH_REDIS_REST_URL: app.rest.url, UPSTASH_REDIS_REST_TOKEN: app.rest.token };
+    app.upstash = {
+      UPSTASH_REDIS_REST_URL: app.rest.url,
+      UPSTASH_REDIS_REST_TOKEN: app.rest.token,
+      LOCK_PREFIX: "lock:",
+    };
   });
   afterAll(async () => {
     await app.rest?.close();

@@ -35,7 +35,6 @@ export function builtExample(): BuiltExample {
     startService(app.folder, next("start", "--hostname", "127.0.0.1"), {
       ...QUIET,
       ...app.upstash,
-      APP_ENV: "test",
       ...env,
     });
   return { app, instance, manifest };

@@ -19,7 +19,7 @@ async function startShop() {
   const shop = await startMockService(() => opened.then(() => ({ body: "" })));
 
   function startInstance(): Promise<Service> {
-    const env = { ...QUIET, APP_ENV: "production", REDIS_URL: app.redisUrl, SHOP_URL: shop.url };
+    const env = { ...QUIET, LOCK_PREFIX: "lock:", REDIS_URL: app.redisUrl, SHOP_URL: shop.url };
     return startService(app.folder, next("start", "--hostname", "127.0.0.1"), env);
   }
   return { shop, finishSync, startInstance };

@@ -126,9 +126,9 @@ test("while Upstash is down, the example responds with 503 long before its wait 
 test("without connection() the build fails with the message that the docs quote", LONG, async () => {
   const file = join(app.folder, "app/report/page.tsx");
   writeFileSync(file, readFileSync(file, "utf8").replace("await connection();", ""));
-  await expect(
-    startProcess(app.folder, next("build"), { ...QUIET, ...app.upstash, APP_ENV: "test" }).succeeds(),
-  ).rejects.toThrow("unstable value `Date.now()`");
+  await expect(startProcess(app.folder, next("build"), { ...QUIET, ...app.upstash }).succeeds()).rejects.toThrow(
+    "unstable value `Date.now()`",
+  );
 });
 
 describe("without cacheComponents", () => {
@@ -142,7 +142,6 @@ describe("without cacheComponents", () => {
     await startProcess(cached.folder, next("build"), {
       ...QUIET,
       ...cached.upstash,
-      APP_ENV: "test",
       SHOP_URL: shop.url,
     }).succeeds();
     const { routes } = JSON.parse(built("prerender-manifest.json"));
@@ -172,7 +171,7 @@ describe("without cacheComponents", () => {
 
     const { opened, open: finishSync } = latch();
     const shop = await startMockService(() => opened.then(() => ({ body: "" })));
-    const env = { ...QUIET, ...cached.upstash, APP_ENV: "test", SHOP_URL: shop.url };
+    const env = { ...QUIET, ...cached.upstash, SHOP_URL: shop.url };
     const { url } = await startService(cached.folder, next("start", "--hostname", "127.0.0.1"), env);
     const sync = () => textOf(`${url}/api/edge-sync?shop=42`, { method: "POST" });
 

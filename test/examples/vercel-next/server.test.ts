@@ -64,9 +64,9 @@ test("the example runs on holdfast dev as its README says", LONG, async () => {
   expect(summarizer.calls).toHaveLength(1);
 });
 
-test("next start runs the guide's route on holdfast dev, with APP_ENV in .env.local", LONG, async () => {
+test("next start runs the guide's route on holdfast dev, with LOCK_PREFIX in .env.local", LONG, async () => {
   const { lines } = await startDevServer();
-  save(".env.local", `${lines}APP_ENV=local`);
+  save(".env.local", `${lines}LOCK_PREFIX=lock:`);
   const shop = await startMockService(() => ({ body: "" }));
   const { url } = await startService(app.folder, next("start", "--hostname", "127.0.0.1"), {
     ...QUIET,
@@ -79,10 +79,11 @@ test("next start runs the guide's route on holdfast dev, with APP_ENV in .env.lo
 
 test("the status command of docs/backends/upstash.md finds production's lock under its name", LONG, async () => {
   const { lines, variables } = await startDevServer();
-  // If Next.js loaded this file, `APP_ENV` would change the prefix.
-  save(".env.holdfast.local", `${lines}APP_ENV=loaded-by-mistake\n`);
+  // If Next.js loaded this file, it would change the prefix.
+  save(".env.holdfast.local", `${lines}LOCK_PREFIX=loaded-by-mistake:\n`);
+  save(".env", "LOCK_PREFIX=lock:\n");
   const shop = await startMockService(() => new Promise(() => {}));
-  const env = { ...QUIET, ...variables, VERCEL_TARGET_ENV: "production", SHOP_URL: shop.url };
+  const env = { ...QUIET, ...variables, SHOP_URL: shop.url };
   const { url } = await startService(app.folder, next("start", "--hostname", "127.0.0.1"), env);
   fetch(url + SYNC_PATH, { method: "POST" }).catch(() => {});
   await shop.called(1);

@@ -40,7 +40,7 @@ export function createLocksProject(files: { "locks.ts": string } & Record<string
 }
 
 export function startMain(folder: string, env: Env = {}): RunningProcess {
-  return startProcess(folder, [NODE, "--no-warnings", "main.ts"], env);
+  return startProcess(folder, [NODE, "--no-warnings", "main.ts"], { LOCK_PREFIX: "lock:", ...env });
 }
 
 /** Expects three processes with the default `main.ts` to take turns, to log nothing, and to exit by themselves. */
