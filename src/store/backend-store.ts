@@ -2,7 +2,7 @@ import type { Clock } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
 import { judgeRelease, sendWithReceipt, withReceiptKey } from "../backend/receipt.ts";
-import { isSlotMoving, lacksPermission } from "../backend/redis-errors.ts";
+import { isSlotMoving } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
 import { Runner } from "../backend/runner.ts";
@@ -111,25 +111,18 @@ export class BackendStore implements LockStore {
     const keepFor = request.keepFor?.() ?? 0;
     const recordTtl = settings.fence ? settings.recordTtl : undefined;
     const args = listArguments("release", { token, keepFor, recordTtl, receiptMode: receipt?.mode });
-    const releaseWithoutRecord = async () => (await this.runner.run(send, "release", [keys.lock], args)).outcome;
 
-    // Such a cleanup has no use for the record, whose refusal a Cluster client only passes on after its own retries.
-    const isUnfencedCleanup = request.purpose === "cleanup" && !settings.fence;
-    if (isUnfencedCleanup && this.transport.redisErrors !== false) return releaseWithoutRecord();
-
-    try {
-      const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
-      const answer = await this.runner.release(request, { name: "release", keys: allKeys, args, send });
-      return judgeRelease(this.runner.clock, answer, receipt);
-    } catch (thrown) {
-      if (receipt || needsRecord(request)) throw thrown;
-      if (!lacksPermission(thrown) && !isSlotMoving(thrown)) throw thrown;
-
-      // An ACL may forbid the record, and a moving slot may lack it. Without it, a lost lock cannot be explained.
-      const outcome = await releaseWithoutRecord();
-      if (outcome !== "freed") throw thrown;
-      return outcome;
+    // An ACL, a proxy or a moving slot may refuse the record, and a Cluster client only passes that on after its own
+    // retries. So the record follows only to explain a lost lock, which is of no interest to a cleanup.
+    const mayRefuseRecord = !receipt && this.transport.redisErrors !== false;
+    if (mayRefuseRecord && !needsRecord(request)) {
+      const { outcome } = await this.runner.run(send, "release", [keys.lock], args);
+      if (outcome === "freed" || request.purpose === "cleanup") return outcome;
     }
+
+    const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
+    const answer = await this.runner.release(request, { name: "release", keys: allKeys, args, send });
+    return judgeRelease(this.runner.clock, answer, receipt);
   }
 
   async query({ keys }: LockTarget, send: SendRequest): Promise<QueryReply> {

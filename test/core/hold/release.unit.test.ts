@@ -334,6 +334,15 @@ describe("if the backend refuses the receipt's key", () => {
     expect(await clock.runUntilSettled(lease.release())).toBe(true);
   });
 
+  test("the record still shows that the lock was taken by force", async () => {
+    const { locks, rival, network } = virtualLocks();
+    const lease = await locks.acquire("x");
+    await rival.forceRelease("x");
+    network.treat = (call) => (hasReceipt(call) ? { refuses: new Error("NOPERM no access") } : undefined);
+
+    expect(await lease.release()).toBe(false);
+  });
+
   test("a single-flight result is still stored", async () => {
     const { locks, rival, network } = virtualLocks();
     network.treat = (call) => (hasReceipt(call) ? { refuses: new Error("NOPERM no access") } : undefined);
@@ -344,8 +353,25 @@ describe("if the backend refuses the receipt's key", () => {
   });
 });
 
+const refuseOtherKeysWith =
+  (message: string) =>
+  ({ keys }: Call) =>
+    keys.length > 1 ? { refuses: new Error(message) } : undefined;
+
+test.each(["CROSSSLOT", "ERR a script may only have one key"])(
+  "a lock without fencing is released on a server that refuses several keys with %s",
+  async (message) => {
+    const { clock, locks, network, store } = virtualLocks({ fence: false });
+    network.treat = refuseOtherKeysWith(message);
+    const lease = await locks.acquire("x");
+
+    expect(await clock.runUntilSettled(lease.release())).toBe(true);
+    expect(lockKeys(store)).toEqual([]);
+  },
+);
+
 describe.each(["NOPERM", "TRYAGAIN"])("if the backend refuses every key but the lock's with %s", (message) => {
-  const refuseOtherKeys = ({ keys }: Call) => (keys.length > 1 ? { refuses: new Error(message) } : undefined);
+  const refuseOtherKeys = refuseOtherKeysWith(message);
 
   test.each(KINDS.slice(0, 3))("the lock is still released: %j", async (options) => {
     const { locks, network, rival } = virtualLocks();
@@ -354,6 +380,17 @@ describe.each(["NOPERM", "TRYAGAIN"])("if the backend refuses every key but the 
 
     expect(await lease.release()).toBe(true);
     expect(await rival.query("x")).toMatchObject({ held: "minHold" in options });
+  });
+
+  test("a release is refused only once, because a Cluster client takes seconds to say so", async () => {
+    const { locks, network } = virtualLocks();
+    const lease = await locks.acquire("x");
+    network.treat = refuseOtherKeys;
+
+    await lease.release();
+
+    const releases = network.calls.filter(({ command }) => command === "release");
+    expect(releases.map(({ keys }) => keys.length)).toEqual([3, 1]);
   });
 
   test("a lost lock does not pass for a released one", async () => {
