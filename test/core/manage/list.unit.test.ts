@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import type { Locks } from "../../../src/index.ts";
+import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
+import { SCAN } from "../../../src/protocol/lock-scripts.ts";
 import { mockLocks } from "../../../src/testing.ts";
 import { failsWith, rejection } from "../../support/outcome.ts";
 import { listFirst, startStopwatch } from "../../support/virtual/inspect.ts";
@@ -19,6 +20,27 @@ test("list() yields each held lock once", async () => {
   const listed = await listNames(locks);
 
   expect(listed).toEqual(NAMES);
+});
+
+describe("with a backslash before an E", () => {
+  test("list() finds the lock on a server that cannot match that text, as Upstash cannot", async () => {
+    const store = memory();
+    const scanLikeUpstash: Transport["eval"] = async (script, keys, args) =>
+      script === SCAN && args.some((arg) => arg.includes("\\E")) ? ["=0"] : store.eval(script, keys, args);
+    await using locks = createLocks({ ...store, eval: scanLikeUpstash });
+    await using _lease = await locks.acquire(["C:\\Exports\\a.csv", "C:\\Imports\\b.csv"]);
+
+    expect(await listNames(locks, "C:\\Exports\\*")).toEqual(["C:\\Exports\\a.csv"]);
+  });
+
+  test("list() does not query a neighboring prefix's names", async () => {
+    const { locks, store, network } = virtualLocks({ prefix: "shop\\East:" });
+    await locks.acquire("ours");
+    await store.set("shop\\West:theirs", "token", { nx: true, px: 60_000 });
+
+    expect(await listNames(locks)).toEqual(["ours"]);
+    expect(network.sent("query")).toBe(1);
+  });
 });
 
 test("list() queries several locks at a time", async () => {
