@@ -42,7 +42,6 @@ export function createClientTransport(client: UpstashClient): Transport {
     eval: evaluate,
     // A cached or shifted response cannot have a new token, so this needs no nonce.
     ...(client.mget && { getMany: async (keys) => client.mget?.(...keys) }),
-    pipelines: (client as { enableAutoPipelining?: unknown }).enableAutoPipelining === true,
   };
   return withResend(transport, { shouldResend: isConnectionError });
 }

@@ -408,11 +408,11 @@ test("an adapter declares whether it pipelines, and faulty passes that on", () =
   const transports = [
     upstash(credentials),
     upstash({ url: "http://127.0.0.1:7840", token: "local" }),
+    // It batches commands too, but sends reads separately from scripts.
     upstash(new Redis(credentials)),
-    upstash(new Redis({ ...credentials, enableAutoPipelining: false })),
     memory(),
   ];
-  const expected = [true, true, true, false, false];
+  const expected = [true, true, false, false];
 
   expect(transports.map(({ pipelines }) => !!pipelines)).toEqual(expected);
   expect(transports.map((transport) => !!faulty(transport).pipelines)).toEqual(expected);
