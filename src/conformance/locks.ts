@@ -185,6 +185,11 @@ export function testLocks(scenario: Scenario): void {
     for (const result of concurrent) equal(result, 'naïve "1" 🔒', "the result of a concurrent call");
     equal(await call(otherLocks), 'naïve "1" 🔒', "the result of a later call");
     equal(runs, 1, "computations");
+
+    // This sends a fencing token as an argument. It only rejects once, or a broken adapter would use up the wait.
+    let offers = 0;
+    const next = await singleFlight(locks, "x", { keep: "10m", accept: () => ++offers > 1 }, compute);
+    equal(next, 'naïve "2" 🔒', "the result after a rejected one");
   });
 
   for (const fence of [true, false]) {

@@ -33,6 +33,8 @@ const twice: Wrong = (inner) => ({
   eval: (...args) => inner.eval(...args).then(() => inner.eval(...args)),
 });
 
+const limitTo32Bits = (arg: string) => (/^\d+$/.test(arg) ? `${Math.min(Number(arg), 2 ** 31 - 1)}` : arg);
+
 const SET_NX = 'port: set returns "OK" for a new key and null for an existing one';
 const SET_PX = "port: set uses px as the TTL in milliseconds";
 const VALUE_UNCHANGED = "port: set stores the value unchanged, and eval reads it back";
@@ -41,6 +43,12 @@ const ARRAYS = "port: eval returns arrays of strings and integers";
 const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, message: RegExp])[] = [
   ["fails in eval", () => ({ eval: () => Promise.reject(new TypeError("a typo")) }), ARRAYS, /a typo/],
   ["hangs in eval", () => ({ eval: () => new Promise(() => {}) }), ARRAYS, /no reply arrived/],
+  [
+    "limits numeric arguments to 32 bits",
+    (inner) => ({ eval: (script, keys, args) => inner.eval(script, keys, args.map(limitTo32Bits)) }),
+    "locks: one caller computes a single flight, and all get its result",
+    /the result after a rejected one/,
+  ],
   [
     "ignores nx",
     (inner) => ({
