@@ -120,6 +120,12 @@ const WAYS: Record<string, Way> = {
   "`request`, or `acquire` and `release`": counted((locks, name) => locks.request(name, done)),
   "`request` with `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
   "`request` with a `ttl` above 30 seconds": counted((locks, name) => locks.request(name, done), { ttl: "1m" }),
+  "`request` with `wait: 0` or `skipIfHeld`": async (transport, name) => {
+    const withoutWait = await counted((locks) => locks.request(name, { wait: 0 }, done))(transport, name);
+    const skipping = await counted((locks) => locks.request(name, { skipIfHeld: true }, done))(transport, name);
+    expect(skipping).toEqual(withoutWait);
+    return skipping;
+  },
   "`request` with `skipIfHeld` and `minHold`": counted(
     (locks, name) => locks.request(name, { skipIfHeld: true }, done),
     {
@@ -208,6 +214,7 @@ const COMMON_CALLS = [
   "`request`, or `acquire` and `release`",
   "`request` with `fence: false`",
   "`request` with a `ttl` above 30 seconds",
+  "`request` with `wait: 0` or `skipIfHeld`",
   "`request` with `skipIfHeld` and `minHold`",
   "`request` with `fair: true`",
   '`request` with `limit` or `mode: "shared"`',
