@@ -57,7 +57,8 @@ const SCRIPTS = [
   },
   {
     name: "no key expires while a script runs",
-    // The loop takes several milliseconds. It cannot watch TIME, which may not advance in a script.
+    // The loop has to outlast the TTL, and takes several milliseconds. It cannot watch TIME,
+    // which may not advance in a script.
     script: "call('SET', key, 'value', 'PX', '1') for _ = 1, 1000000 do end return call('GET', key)",
     expected: "value",
   },
@@ -96,8 +97,10 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     const hash = createHash("sha1").update(script).digest("hex");
     await send(["EVAL", script, "1", key]);
 
+    // A replica waits for the writes of the client that reads, so another one has to write.
+    const sendAsOther = createRestSender(database);
     for (let round = 0; round < REPLICA_ROUNDS; round++) {
-      await send(["SET", key, `round ${round}`, "PX", "60000"]);
+      await sendAsOther(["SET", key, `round ${round}`, "PX", "60000"]);
       assert.equal(await send(["EVALSHA", hash, "1", key]), `round ${round}`, "the script read an older value");
     }
   }
@@ -114,24 +117,25 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
   }
 
   async function pipeline(): Promise<void> {
-    await setKey();
     const commands = [
-      ["GET", key],
+      ["SET", key, "value", "PX", "60000"],
       ["ZCARD", key],
-      ["EXISTS", key],
+      ["GET", key],
     ];
     const api = new RestApi(database);
     const { status, body } = await withAbortTimeout(api.chooseLimit(undefined), (signal) =>
       api.postPipeline(commands, signal),
     );
 
+    assert.equal(status, 200, `the whole pipeline failed with HTTP ${status}`);
     const [first, second, third] = body as { result?: unknown; error?: string }[];
-    assert.deepEqual([status, first?.result, third?.result], [200, "value", 1]);
+    assert.deepEqual([first?.result, third?.result], ["OK", "value"]);
     assert.match(`${second?.error}`, /WRONGTYPE/);
   }
 
   async function publish(): Promise<void> {
-    const channel = `${prefix}channel`;
+    // A waiter's channel is in base64, and becomes part of a URL.
+    const channel = `${prefix}a/b+c`;
     const messages: string[] = [];
     const unsubscribe = await subscribe(database).listen(channel, (message) => messages.push(message));
 

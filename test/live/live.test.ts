@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { startGateway } from "./gateway.ts";
+import { startEmulatorWithReplica } from "./replica.ts";
 import { runLive, startEmulator, startLive } from "./run.ts";
 
 const FEW = "release: a released lock is free";
@@ -54,16 +55,30 @@ test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN sc
   ]);
 });
 
-test("it reports a database without RENAME, and a hash that reads an older value", async () => {
-  const emulator = await startEmulator();
-  await emulator.redis.send("ACL", "SETUSER", "default", "-rename");
-  const variables = await startGateway(emulator, { rewrite: (body) => body.replace("round 7", "round 6") });
+test("it reports a database without RENAME", async () => {
+  const { redis, variables } = await startEmulator();
+  await redis.send("ACL", "SETUSER", "default", "-rename");
   const { output } = await runLive(variables, "no such test");
 
-  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
-    "a script that runs by its hash reads the latest write",
-    "a key-locked script can RENAME a key, which keeps its TTL",
-  ]);
+  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual(["a key-locked script can RENAME a key, which keeps its TTL"]);
+});
+
+test("it passes on a database whose replica lags, and leaves no key there", async () => {
+  const { redis, variables } = await startEmulatorWithReplica();
+  const { code, output } = await runLive(variables, "fetch, keys:");
+
+  expect(output).toMatch(/^ok {3}fetch, keys:/m);
+  expect(output.match(/^FAIL .*\n.*/gm)).toBeNull();
+  expect(code).toBe(0);
+  // DBSIZE also counts expired keys, which a scan of the replica does not remove.
+  expect(await redis.send("KEYS", "*")).toEqual([]);
+});
+
+test("it reports a database whose replica serves a script that runs by its hash", async () => {
+  const { variables } = await startEmulatorWithReplica({ servesHashes: true });
+  const { output } = await runLive(variables, "no such test");
+
+  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual(["a script that runs by its hash reads the latest write"]);
 });
 
 test("it reports a database that sends an empty table as an object", async () => {
