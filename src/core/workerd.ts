@@ -11,7 +11,7 @@ export function isWorkerd(): boolean {
 
 /**
  * The default `waitUntil` in a Worker, which does nothing without Node.js compatibility. An import of the module would
- * fail elsewhere. It is looked up this late because the first use of `process` takes 7 ms of a free Worker's 10.
+ * fail elsewhere. It is looked up this late because the first use of `process` takes 3 ms of a free Worker's 10.
  */
 export function waitUntilInWorkerd(promise: Promise<unknown>): void {
   const { process: nodeCompat } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
