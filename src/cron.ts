@@ -16,28 +16,10 @@ import { hasFinishedSince } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
 import { takeName } from "./cron/taken-names.ts";
 import { clamp, HOUR, lengthOf, MAX_AGE, MINUTE } from "./cron/time.ts";
-import type {
-  AtOption,
-  CronOption,
-  JobOptions,
-  LastRun,
-  OverdueOptions,
-  ScheduledLease,
-  ScheduledOptions,
-  ScheduleOptions,
-} from "./cron/types.ts";
+import type { OverdueOptions, ScheduledLease, ScheduledOptions, ScheduleOptions } from "./cron/types.ts";
 
 export { lastRun } from "./cron/last-run.ts";
-export type {
-  AtOption,
-  CronOption,
-  JobOptions,
-  LastRun,
-  OverdueOptions,
-  ScheduledLease,
-  ScheduledOptions,
-  ScheduleOptions,
-};
+export type * from "./cron/types.ts";
 
 /**
  * Runs a job on one instance whenever `cron` is due, until `close()` is called or the signal aborts. Its timer keeps the
