@@ -11,7 +11,7 @@ test.for([
   { status: 502, body: "<html>", expected: /HTTP 502: Upstash or a gateway is unavailable.*Try again later/s },
   { status: 400, body: '{"error":"ERR no"}', expected: /(?<!HTTP 400: )ERR no/ },
 ])("doctor reports HTTP $status with $body", async ({ status, body, expected }) => {
-  const server = await serveHttp((_request, _body, response) => response.writeHead(status).end(body));
+  const server = await serveHttp(async (_request, _body, response) => response.writeHead(status).end(body));
   onTestFinished(() => server.close());
 
   const { code, stdout } = await holdfast(["doctor"], {
