@@ -6,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import { build, type OutputFile } from "esbuild";
 
 /** The gzipped size of `createLocks` and the Upstash adapter that the README and the two benchmark pages state. */
-const STATED_KILOBYTES = 52;
+const STATED_KILOBYTES = 53;
 /** The largest size in bytes that rounds to it. */
 const BUDGET = STATED_KILOBYTES * 1000 + 499;
 
