@@ -18,6 +18,8 @@ export interface Driver {
 
 /** A connection that nobody else uses until it is released or replaced. */
 export interface Session {
+  /** The same object whenever this connection is checked out. A new one is always safe. */
+  connection: object;
   /** Whether nobody else can have used it since it was released with `isClean`. False is always safe. */
   isUntouched: boolean;
   /** Sends the SQL unchanged. A server's error must have its `sqlState`, and its name as `code`, such as ER_DUP_ENTRY. */
@@ -33,7 +35,7 @@ export type Result = Record<string, string>[] | { affectedRows: number; serverSt
 /** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */
 const QUERY_TIMEOUT = 10_000;
 
-/** The length in bytes up to which a statement is sent without asking for `max_allowed_packet`. */
+/** The length in bytes up to which a statement is sent on a connection whose `max_allowed_packet` is unknown. */
 const MAX_UNCHECKED_BYTES = 16_000;
 
 /** The flags in `serverStatus`. */
@@ -49,12 +51,16 @@ const OWN_POOL = "Give the locks a pool of their own";
 const AUTOCOMMIT_ADVICE = `with "SET autocommit = 1" on each connection (in its "connection" event) and without "resetOnRelease". Do not turn autocommit on for the server or the application's pool, because ROLLBACK would then no longer undo writes made without BEGIN`;
 
 export function createMysqlClient(driver: Driver): Client {
+  // Not one limit for the pool, because after a failover, its new connections may have a lower one.
+  const maxBytesByConnection = new WeakMap<object, number>();
+
   const query: Query = async (text, values) => {
     const session = await driver.checkOut();
     try {
       if (!session.isUntouched) await checkSession(session);
       const sql = inlineParameters(text, values);
-      if (sql.length > MAX_UNCHECKED_BYTES) await checkSize(session, sql);
+      const maxBytes = maxBytesByConnection.get(session.connection) ?? MAX_UNCHECKED_BYTES;
+      if (sql.length > maxBytes) maxBytesByConnection.set(session.connection, await checkSize(session, sql));
       const rows = rowsOf(await send(session, sql));
       session.release({ isClean: true });
       return rows;
@@ -114,11 +120,12 @@ async function checkSession(session: Session): Promise<void> {
   }
 }
 
-/** The server may drop the connection instead of reporting that a statement is too large. */
-async function checkSize(session: Session, sql: string): Promise<void> {
+/** Resolves to the longest length that fits. The server may drop the connection instead of refusing a longer statement. */
+async function checkSize(session: Session, sql: string): Promise<number> {
   const [{ size }] = (await send(session, "SELECT @@max_allowed_packet AS size LIMIT 1")) as [{ size: string }];
   // The margin is for the packet's header and a database name that is not ASCII.
-  if (sql.length + 256 < Number(size)) return;
+  const maxBytes = Number(size) - 256;
+  if (sql.length <= maxBytes) return maxBytes;
   throw new AdapterError(`the row of this lock is too large for max_allowed_packet (${size} bytes)`, {
     hint: "Use a smaller result, or raise max_allowed_packet to more than twice its size",
     kind: "too-large",

@@ -93,6 +93,7 @@ class WatchedPool implements Driver {
 
   #sessionOf(connection: PoolConnection): Session {
     return {
+      connection,
       isUntouched: this.#untouched.delete(connection),
       send: (sql) =>
         new Promise((resolve, reject) => {

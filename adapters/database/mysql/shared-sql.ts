@@ -1,6 +1,6 @@
 // The statements that several steps share. See "Sharing in MySQL" in docs/internals/row-stores.md.
 import { type KeyedChange, OMITTED_STATE, type Statement } from "../dialect.ts";
-import { ID_FROM_KEY, listRowColumns, NO_LIMIT, READ_ONLY_COLUMNS, SELECT_WITH_TIMEOUT } from "./sql.ts";
+import { ID_FROM_KEY, listRowColumns, NO_LIMIT, READ_ONLY_COLUMNS, selectWithTimeout } from "./sql.ts";
 
 /** A scan of a small table would lock every row. */
 const BY_ID = "FORCE INDEX (PRIMARY)";
@@ -18,8 +18,10 @@ const unionOf = (rows: string[]): string => `(SELECT ${rows.join(" UNION ALL SEL
 
 export function buildSharedRead(table: string, keys: string[]): Statement {
   const wanted = unionOf(keys.map((_, place) => `${place} AS place, ${ID_FROM_KEY} AS wanted_id`));
-  const text = `${SELECT_WITH_TIMEOUT} ${listRowColumns(SMALL_STATE)}, place, ${READ_ONLY_COLUMNS}
-FROM ${wanted} AS wanted LEFT JOIN ${table} ${BY_ID} ON id = wanted_id ${NO_LIMIT} ${LOCK_OR_FAIL}`;
+  // ProxySQL's usual rules send a statement that starts with SELECT to a replica, unless it ends in FOR UPDATE.
+  const select = selectWithTimeout(`WITH wanted AS ${wanted} `);
+  const text = `${select} ${listRowColumns(SMALL_STATE)}, place, ${READ_ONLY_COLUMNS}
+FROM wanted LEFT JOIN ${table} ${BY_ID} ON id = wanted_id ${NO_LIMIT} ${LOCK_OR_FAIL}`;
   return [text, keys];
 }
 

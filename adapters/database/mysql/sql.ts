@@ -14,8 +14,8 @@ export const ID_FROM_KEY = "UNHEX(SHA2(?, 256))";
  * Ends a read after 5 s, in MariaDB's syntax and then in MySQL's. A statement that waits for a row lock outlives its
  * client, so each one that we gave up on would keep a server connection.
  */
-export const SELECT_WITH_TIMEOUT =
-  "/*M! SET STATEMENT max_statement_time = 5 FOR */ SELECT /*+ MAX_EXECUTION_TIME(5000) */";
+export const selectWithTimeout = (withClause = ""): string =>
+  `/*M! SET STATEMENT max_statement_time = 5 FOR */ ${withClause}SELECT /*+ MAX_EXECUTION_TIME(5000) */`;
 
 /** Overrides the session's `sql_select_limit`. */
 export const NO_LIMIT = "LIMIT 4294967295";

@@ -10,7 +10,7 @@ const CHANGE = { from: { version: 0, reservedAt: 0 }, version: 1, fence: 0, expi
 type Send = (sql: string) => Promise<Result>;
 
 function openTable(send: Send): Table {
-  const session = { isUntouched: true, send, release() {}, replace() {} };
+  const session = { connection: {}, isUntouched: true, send, release() {}, replace() {} };
   const { query } = createMysqlClient({ database: undefined, connections: 1, checkOut: async () => session });
   return new Table(query, createMysqlDialect());
 }
@@ -63,4 +63,12 @@ test("the rows of a shared read on MySQL reach their steps in whatever order the
   const table = openTable(async () => ["2", "0", "1"].map(rowAt));
 
   expect(await table.readTogether?.(["a", "b", "c"])).toMatchObject([{ version: 0 }, { version: 1 }, { version: 2 }]);
+});
+
+test("ProxySQL's usual rules send a shared read to the primary", () => {
+  const [text = ""] = createMysqlDialect().readTogether?.(["a", "b"]) ?? [];
+  const digest = text.replace(/\/\*.*?\*\//g, "").trim();
+
+  expect(digest).toContain("FOR UPDATE");
+  expect(digest).not.toMatch(/^SELECT.*(?<!FOR UPDATE)$/s);
 });

@@ -1,9 +1,10 @@
 // The shared statements, on both MariaDB and MySQL.
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { adaptClient } from "../../../../adapters/database/clients.ts";
 import { createMysqlDialect } from "../../../../adapters/database/mysql/dialect.ts";
 import { Table } from "../../../../adapters/database/table.ts";
 import { createConnection, createPool, type PoolOptions } from "../../../support/drivers/mysql.ts";
+import { outcome } from "../../../support/outcome.ts";
 import type { MysqlServer } from "../../../support/servers/mysql.ts";
 import { testLostResponse, testSharedReads } from "../../../support/stores/shared-reads.ts";
 import {
@@ -123,6 +124,36 @@ export function sharesStatements(mysql: Store<MysqlServer>): void {
     onTestFinished(async () => void (await server().admin("SET GLOBAL read_only = 0")));
 
     await expect(store.readTogether?.(["a", "b"])).rejects.toThrow(/read.only/);
+  });
+
+  test("a shared read ends after 5 seconds if the table is locked", async () => {
+    const table = createTable();
+    const store = await openWithTable(table);
+    await leaveOpen(`LOCK TABLES ${table.name} WRITE`);
+
+    await outcome(Promise.resolve(store.readTogether?.(["a", "b"])));
+
+    const running = `SELECT 1 FROM information_schema.processlist WHERE info LIKE '%wanted%${table.name}%' AND id <> CONNECTION_ID()`;
+    expect(await server().admin(running)).toEqual([]);
+  });
+
+  test("each connection asks for max_allowed_packet once, and a new one respects a lower limit", async () => {
+    const pool = createPool({ uri: server().url, connectionLimit: 1 });
+    onTestFinished(() => pool.end());
+    const { query } = adaptClient(pool);
+    const sendLongStatement = () => query("SELECT length(?) AS length", ["x".repeat(20_000)]);
+    await sendLongStatement();
+    const connection = await pool.getConnection();
+    const send = vi.spyOn(connection.connection, "query");
+    connection.release();
+
+    await sendLongStatement();
+    expect(JSON.stringify(send.mock.calls)).not.toContain("max_allowed_packet");
+
+    await server().admin("SET GLOBAL max_allowed_packet = 32768");
+    onTestFinished(async () => void (await server().admin("SET GLOBAL max_allowed_packet = DEFAULT")));
+    connection.destroy();
+    await expect(sendLongStatement()).rejects.toThrow("too large for max_allowed_packet (32768 bytes)");
   });
 
   test("rows that together exceed max_allowed_packet are a rejection", async () => {
