@@ -110,3 +110,12 @@ test.each<[Variables, string, string]>([
 ])("with %j, doctor's %s check says %s", (variables, check, status) => {
   expect(judgeServer(variables)).toContainEqual(expect.objectContaining({ check, status }));
 });
+
+test.each([
+  { version: "8.4.3", log_bin: "ON", binlog_format: "STATEMENT", warns: true },
+  { version: "8.4.3", log_bin: "ON", binlog_format: "MIXED", warns: false },
+  { version: "8.4.3", log_bin: "OFF", binlog_format: "STATEMENT", warns: false },
+  { version: "11.8.3-MariaDB", log_bin: "ON", binlog_format: "STATEMENT", warns: false },
+])("on $version with log_bin $log_bin and $binlog_format, doctor warns: $warns", ({ warns, ...variables }) => {
+  expect(judgeServer(variables).some(({ status }) => status === "warn")).toBe(warns);
+});
