@@ -146,9 +146,12 @@ test("on the driver's default pool, steps only share once they would wait for a 
   expect(await sharesReads(40)).toBe(true);
 });
 
-test("a shared read whose documents together exceed 16 MiB is a rejection", async () => {
+test("a shared read leaves a state above 64,000 bytes to its own step", async () => {
   const store = createTable().open();
-  await writeEach(store, "x".repeat(9_000_000), ["a", "b"]);
+  await writeEach(store, "x".repeat(63_000), ["a"]);
+  await writeEach(store, "ä".repeat(32_000), ["b"]);
 
-  expect(await store.readTogether(["a", "b"])).toBeUndefined();
+  const rows = await store.readTogether(["a", "b", "c"]);
+
+  expect(rows?.map((row) => row && Object.keys(row.state))).toEqual([[""], undefined, []]);
 });
