@@ -1,15 +1,12 @@
 import { RECORD_PREFIX } from "../../src/protocol/keys.ts";
 import { LOCK_ENTRY_PREFIX, RECEIPTS_PREFIX } from "./draft.ts";
-import { type Change, NOT_RESERVED, type Row, type State } from "./row.ts";
+import { type Change, NOT_RESERVED, type Row } from "./row.ts";
 
 /** Bounds the memory for locks that are never released. Forgetting one only costs a read. */
 const MAX_ROWS = 10_000;
 
 /** The entries that the row of an uncontended exclusive lock can have. */
 const UNCONTENDED_PREFIXES: readonly string[] = [LOCK_ENTRY_PREFIX, RECORD_PREFIX, RECEIPTS_PREFIX];
-
-export const isUncontended = (state: State): boolean =>
-  Object.keys(state).every((prefix) => UNCONTENDED_PREFIXES.includes(prefix));
 
 /**
  * Remembers the last write to each uncontended exclusive lock, so that its release needs no read. The release is still
@@ -22,7 +19,7 @@ export class HeldRows {
   /** `readAt` is when the read of `from` was sent. */
   remember(lock: string, from: Row, { version, fence, expires, lives, state }: Change, readAt: number): void {
     this.#rows.delete(lock);
-    if (!expires || !isUncontended(state)) return;
+    if (!expires || Object.keys(state).some((prefix) => !UNCONTENDED_PREFIXES.includes(prefix))) return;
 
     if (this.#rows.size >= MAX_ROWS) this.#rows.clear();
     const row = { time: from.time, version, reservedAt: NOT_RESERVED, fence, lives, state };

@@ -75,3 +75,23 @@ test.each([
   await vi.advanceTimersByTimeAsync(elapsed - 3000);
   expect(await isAdmitted({ wait: 3000, behind: 3000 })).toBe(expected);
 });
+
+test.each([
+  ["release", ["resumed", "release", "request"]],
+  ["request", ["release", "resumed", "request"]],
+  ["cleanup", ["release", "resumed", "request"]],
+] as const)("if a %s takes its slot again, the order is %j", async (kind, expected) => {
+  const order: string[] = [];
+  void limiter.run({}, Priority[kind], async (slot) => {
+    slot.giveUp();
+    void start(100);
+    void limiter.run({}, Priority.request, async () => order.push("request"));
+    await slot.retake();
+    order.push("resumed");
+  });
+  void limiter.run({}, Priority.release, async () => order.push("release"));
+
+  await vi.runAllTimersAsync();
+
+  expect(order).toEqual(expected);
+});

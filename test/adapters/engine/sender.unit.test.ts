@@ -7,6 +7,9 @@ import { createSqliteDialect } from "../../../adapters/database/sqlite/dialect.t
 import { Table } from "../../../adapters/database/table.ts";
 import type { RowStore, Write } from "../../../adapters/engine/store.ts";
 import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import { QUEUE_PREFIX, RESULT_PREFIX } from "../../../src/protocol/keys.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { outcome } from "../../support/outcome.ts";
 import { patientLocks } from "../../support/stores/intercept.ts";
 import { namesOf } from "../../support/stores/shared-writes.ts";
 
@@ -98,12 +101,33 @@ test("a retry shares no read or write", async () => {
   }
 });
 
-test("the row of a semaphore is written alone", async () => {
+test("the rows of semaphores share their writes", async () => {
   const { locks, shared } = setUp();
 
   await burst((name) => locks.acquire(name, { limit: 2 }));
 
-  expect(shared.writes).toEqual([]);
+  expect(shared.writes.flat().length).toBeGreaterThan(NAMES.length / 2);
+});
+
+test.each([
+  { length: 900, isShared: true },
+  { length: 1001, isShared: false },
+])("a write that stores a result of $length characters is shared: $isShared", async ({ length, isShared }) => {
+  const { locks, shared } = setUp();
+
+  await burst((name) => singleFlight(locks, name, { keep: "1m" }, () => "x".repeat(length)));
+
+  expect(shared.writes.flat().some(({ change }) => RESULT_PREFIX in change.state)).toBe(isShared);
+});
+
+test("a row with a queue is written alone", async () => {
+  const { locks, shared, reset } = setUp();
+  await burst((name) => locks.acquire(name));
+  reset();
+
+  await burst((name) => outcome(locks.acquire(name, { fair: true, wait: 200 })));
+
+  expect(shared.writes.flat().filter(({ change }) => QUEUE_PREFIX in change.state)).toEqual([]);
 });
 
 test("a write that has to create the table goes alone", async () => {

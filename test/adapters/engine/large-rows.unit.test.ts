@@ -1,0 +1,146 @@
+// The rows that a shared read leaves out, in virtual time. "Large rows" in docs/internals/row-stores.md has the rules.
+import { aroundEach, expect, test, vi } from "vitest";
+import { oneAtATime } from "../../../adapters/database/query.ts";
+import type { Change, Row } from "../../../adapters/engine/row.ts";
+import type { RowStore } from "../../../adapters/engine/store.ts";
+import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import { createLocks } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { outcome } from "../../support/outcome.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
+import { namesOf } from "../../support/stores/shared-writes.ts";
+
+aroundEach((runTest) => withOwnFakeTimers(runTest, { toFake: ["setTimeout", "clearTimeout", "performance", "Date"] }));
+
+/** How long the link needs for a large row, in milliseconds. Any other statement takes 10. */
+const LARGE_READ = 150;
+
+const isLarge = (lock: string): boolean => lock.startsWith("large");
+
+async function finish<T>(call: Promise<T>): Promise<T> {
+  let isSettled = false;
+  void outcome(call).then(() => {
+    isSettled = true;
+  });
+  while (!isSettled) await vi.advanceTimersByTimeAsync(10);
+  return call;
+}
+
+/** Locks on one slow connection, and `count` large rows that have a cached result. */
+async function setUp(count: number) {
+  const rows = new Map<string, Change>();
+  const largeReads: string[] = [];
+  const onWritten = vi.fn(async () => {});
+  const link = oneAtATime((ms) => new Promise((resolve) => setTimeout(resolve, Number(ms))));
+  const transfer = (ms: number) => link(`${ms}`, []);
+
+  function rowOf(lock: string): Row {
+    const { version = 0, fence = 0, state = {} } = rows.get(lock) ?? {};
+    return { version, fence, state, reservedAt: 0, time: Date.now() * 1000 };
+  }
+  const store: RowStore = {
+    mustReadFirst: true,
+    list: async () => [],
+    reserve: async () => undefined,
+    async read(lock) {
+      await transfer(isLarge(lock) ? LARGE_READ : 10);
+      if (isLarge(lock)) largeReads.push(lock);
+      return rowOf(lock);
+    },
+    async readTogether(locks) {
+      await transfer(10);
+      return locks.map((lock) => (isLarge(lock) ? undefined : rowOf(lock)));
+    },
+    async write(lock, change) {
+      await transfer(10);
+      if (change.from.version !== rowOf(lock).version) return "conflict";
+      rows.set(lock, change);
+      await onWritten();
+      return "written";
+    },
+  };
+  const transport = createRowTransport(store, { sharesProcess: true }, { server: "The database", advice: "Check it" });
+  const locks = createLocks(transport, { prefix: "", ttl: "1h", wait: "20s", renew: false, onEvent() {} });
+
+  const names = namesOf(count).map((name) => `large ${name}`);
+  const load = (name: string) => singleFlight(locks, name, { keep: "1h" }, () => name);
+  for (const name of names) await finish(load(name));
+  largeReads.length = 0;
+
+  return {
+    locks,
+    names,
+    largeReads,
+    onWritten,
+    load,
+    burst: () => Promise.all(names.map((name) => outcome(load(name)))),
+  };
+}
+
+test("a burst that needs three quarters of its wait is served, and reads each row once", async () => {
+  const { names, largeReads, burst } = await setUp(100);
+
+  const results = await finish(burst());
+
+  expect(results.map(({ value }) => value)).toEqual(names);
+  expect(largeReads).toHaveLength(names.length);
+});
+
+test("the time that a request has spent on its shared read counts toward its wait for a slot", async () => {
+  const { locks, names } = await setUp(100);
+  // These take every slot, and delay the shared reads by over a second.
+  const busy = Promise.all(namesOf(8).map((name) => locks.query(`large query ${name}`)));
+  const startedAt = performance.now();
+
+  const endTimes = await finish(
+    Promise.all(names.map((name) => outcome(locks.acquire(name, { maxAttempts: 1 })).then(() => performance.now()))),
+  );
+
+  expect(Math.max(...endTimes) - startedAt).toBeLessThan(4500);
+  await busy;
+});
+
+test.each(["extend", "release"] as const)("%s on a large row does not wait for a burst", async (method) => {
+  const { locks, largeReads, burst } = await setUp(20);
+  const leases = await finish(Promise.all(["large a", "large b", "large c"].map((name) => locks.acquire(name))));
+  const calls = burst();
+  await vi.advanceTimersByTimeAsync(500);
+  largeReads.length = 0;
+
+  await finish(Promise.all(leases.map((lease) => (method === "extend" ? lease.extend("2h") : lease.release()))));
+
+  expect(largeReads.length).toBeLessThanOrEqual(leases.length + 4);
+  await finish(calls);
+});
+
+test("a call that gives up after its shared read lets later calls go first", async () => {
+  const { locks, largeReads, load, burst } = await setUp(10);
+  const controller = new AbortController();
+  const calls: Promise<unknown>[] = [burst()];
+  await vi.advanceTimersByTimeAsync(5);
+  calls.push(outcome(locks.acquire("large abandoned", { signal: controller.signal })), load("large later"));
+  await vi.advanceTimersByTimeAsync(500);
+
+  controller.abort();
+  await finish(Promise.all(calls));
+  await vi.advanceTimersByTimeAsync(5000);
+
+  expect(largeReads.indexOf("large abandoned")).toBeGreaterThan(largeReads.indexOf("large later"));
+});
+
+test("a grant whose response was lost is released, although its resend never gets a slot", async () => {
+  const { locks, onWritten, burst } = await setUp(60);
+  let calls: Promise<unknown> | undefined;
+  onWritten.mockImplementationOnce(async () => {
+    calls = burst();
+    await new Promise((resolve) => setTimeout(resolve, 5));
+    throw Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
+  });
+
+  const { error } = await finish(outcome(locks.acquire("large lost", { maxAttempts: 1 })));
+  await finish(Promise.resolve(calls));
+  await vi.advanceTimersByTimeAsync(30_000);
+
+  expect(error).toMatchObject({ code: "BACKEND" });
+  expect(await finish(locks.query("large lost"))).toMatchObject({ held: false });
+});
