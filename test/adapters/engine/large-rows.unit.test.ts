@@ -68,6 +68,7 @@ async function setUp(count: number) {
   largeReads.length = 0;
 
   return {
+    store,
     locks,
     names,
     largeReads,
@@ -111,6 +112,35 @@ test.each(["extend", "release"] as const)("%s on a large row does not wait for a
 
   expect(largeReads.length).toBeLessThanOrEqual(leases.length + 4);
   await finish(calls);
+});
+
+test("releases that are left out still go ahead of other steps", async () => {
+  const { locks, largeReads } = await setUp(0);
+  const leases = await finish(Promise.all(namesOf(6).map((name) => locks.acquire(`large ${name}`))));
+  const queries = Promise.all(namesOf(40).map((name) => outcome(locks.query(`large query ${name}`))));
+  await vi.advanceTimersByTimeAsync(5);
+  largeReads.length = 0;
+
+  await finish(Promise.all(leases.map((lease) => lease.release())));
+
+  // The first release was alone, and so not left out.
+  expect(largeReads.join()).toContain("large 1,large 2,large 3,large 4,large 5");
+  await finish(queries);
+});
+
+test("a request that has read its row may retry a conflict, however long it has waited", async () => {
+  const { store, locks, names, largeReads } = await setUp(40);
+  const { write } = store;
+  const raced = new Set<string>();
+  store.write = async (lock, change) => {
+    if (raced.has(lock)) return write(lock, change);
+    raced.add(lock);
+    return "conflict";
+  };
+
+  const results = await finish(Promise.all(names.map((name) => outcome(locks.acquire(name, { maxAttempts: 1 })))));
+
+  expect(new Set(results.flatMap(({ value }) => value?.name ?? []))).toEqual(new Set(largeReads));
 });
 
 test("a call that gives up after its shared read lets later calls go first", async () => {
