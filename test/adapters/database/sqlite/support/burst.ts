@@ -21,7 +21,10 @@ export async function runBurst(client: Client): Promise<typeof SOUND_BURST> {
   const options = { prefix: `${crypto.randomUUID()}:`, ttl: "5m", wait: "1m", commandTimeout: "30s", onEvent() {} };
   await using locks = createLocks(open(), options);
   await using thief = createLocks(open(), options);
-  await locks.request("creates the table", () => {});
+
+  // Releases need no read, so they always share. After a pause, acquisitions take turns of the event loop instead.
+  const earlier = await Promise.all(NAMES.map((name) => locks.acquire(`earlier ${name}`)));
+  await Promise.all(earlier.map((lease) => lease.release()));
 
   const leases = await Promise.all(NAMES.map((name) => locks.acquire(name)));
   const again = await Promise.all(NAMES.map((name) => thief.tryAcquire(name)));
