@@ -4,7 +4,6 @@ import { adaptClient } from "../../../../adapters/database/clients.ts";
 import { createMysqlDialect } from "../../../../adapters/database/mysql/dialect.ts";
 import { Table } from "../../../../adapters/database/table.ts";
 import { createConnection, createPool, type PoolOptions } from "../../../support/drivers/mysql.ts";
-import { outcome } from "../../../support/outcome.ts";
 import type { MysqlServer } from "../../../support/servers/mysql.ts";
 import { testLostResponse, testSharedReads } from "../../../support/stores/shared-reads.ts";
 import {
@@ -124,17 +123,6 @@ export function sharesStatements(mysql: Store<MysqlServer>): void {
     onTestFinished(async () => void (await server().admin("SET GLOBAL read_only = 0")));
 
     await expect(store.readTogether?.(["a", "b"])).rejects.toThrow(/read.only/);
-  });
-
-  test("a shared read ends after 5 seconds if the table is locked", async () => {
-    const table = createTable();
-    const store = await openWithTable(table);
-    await leaveOpen(`LOCK TABLES ${table.name} WRITE`);
-
-    await outcome(Promise.resolve(store.readTogether?.(["a", "b"])));
-
-    const running = `SELECT 1 FROM information_schema.processlist WHERE info LIKE '%wanted%${table.name}%' AND id <> CONNECTION_ID()`;
-    expect(await server().admin(running)).toEqual([]);
   });
 
   test("each connection asks for max_allowed_packet once, and a new one respects a lower limit", async () => {

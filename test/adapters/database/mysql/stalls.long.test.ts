@@ -2,6 +2,8 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { adaptClient } from "../../../../adapters/database/clients.ts";
+import { createMysqlDialect } from "../../../../adapters/database/mysql/dialect.ts";
 import { createConnection } from "../../../support/drivers/mysql.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { NODE } from "../../../support/processes/executables.ts";
@@ -56,6 +58,19 @@ describe.each(["MariaDB", "MySQL"] as const)("%s", (flavor) => {
     await blocker.commit();
     expect(sessions.filter(({ Info }) => `${Info}`.includes(table)).length).toBeLessThanOrEqual(POOL_SIZE);
     expect(await requests).toEqual({ value: NAMES });
+  });
+
+  test("the server ends a shared read that waits for a locked table", async () => {
+    const { locks, pool, table } = setUp(server());
+    await locks.request("creates the table", () => {});
+    const blocker = await createConnection(server().url);
+    onTestFinished(() => blocker.end());
+    await blocker.query(`LOCK TABLES ${table} WRITE`);
+    const [text = "", values = []] = createMysqlDialect(table).readTogether?.(NAMES) ?? [];
+
+    const { error } = await outcome(adaptClient(pool).query(text, values));
+
+    expect(error).toMatchObject({ sqlState: expect.any(String) });
   });
 
   test("a transaction that locks one row can stop the other locks of a small pool", async () => {
