@@ -20,7 +20,7 @@ async function findHttp2Support(url: URL): Promise<string> {
   const socket = connect({ host, servername, port: Number(url.port || 443), ALPNProtocols: ["h2", "http/1.1"] });
   try {
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(20_000) });
-    return socket.alpnProtocol === "h2" ? "yes, so read docs/operate/runbook.md#silent-connections" : "no";
+    return socket.alpnProtocol === "h2" ? "yes, so read docs/reference/versions.md#silent-connections" : "no";
   } finally {
     socket.destroy();
   }

@@ -1,32 +1,53 @@
-// Runs the runbook's admin route.
+/** Runs the runbook's repair of an overdue job alongside its schedule, in virtual time. */
 import { expect, test } from "vitest";
-import type { LockSnapshot } from "../../../src/index.ts";
 import { sampleBody } from "../../support/docs/samples.ts";
+import { MINUTE } from "../../support/docs/service.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 
-/** Sends a request of tenant 7, and resolves to its status and body, or to the code of its error. */
-async function send(app: SimulatedApp, body?: object): Promise<unknown> {
-  const request = new Request("http://app.test/locks", body && { method: "POST", body: JSON.stringify(body) });
-  const call = `
-    const response = await manageLocks(request, 7).catch((error) => Response.json(error.code));
-    return response.ok ? await response.json() : response.status;`;
+const HOUR = 60 * MINUTE;
+const OPTIONS = { cron: "0 * * * *", repeatable: true, onError() {} };
 
-  const instance = await app.run(sampleBody("docs/operate/runbook.md", "admin.ts") + call, { request });
-  await expect.poll(() => instance.state).toBe("ended");
-  return instance.value;
+/** Starts an hourly job on a backend without its history, a few seconds before it is due. */
+async function startSchedule(job: (start: number) => void) {
+  const app = new SimulatedApp();
+  const dueAt = (Math.floor(app.clock.now() / HOUR) + 2) * HOUR;
+  await app.clock.advance(dueAt - 5000 - app.clock.now());
+
+  const starts: number[] = [];
+  const work = ({ at }: { at: Date }) => job(starts.push(at.getTime()));
+  await app.run('void schedule(locks, "invoices", options, work);', { options: OPTIONS, work });
+
+  async function markPreviousRun(): Promise<void> {
+    const sample = sampleBody("mark-finished.ts").replace(/new Date\(.*?\)/, `new Date(${dueAt - HOUR})`);
+    expect((await app.run(sample)).state).toBe("ended");
+  }
+
+  async function isOverdue(): Promise<unknown> {
+    return (await app.run('return isOverdue(locks, "invoices", options);', { options: OPTIONS }, 1)).value;
+  }
+  return { app, dueAt, starts, markPreviousRun, isOverdue };
 }
 
-test("the admin route lists and frees only its own tenant's holders", async () => {
-  const app = new SimulatedApp();
-  await app.run(`
-    const options = { limit: 5, owner: "web-1" };
-    for (const name of ["t:7:calls", "t:7:calls", "t:70:calls"]) await locks.acquire(name, options);`);
-  const listed = (await send(app)) as LockSnapshot[];
-  const [holder] = listed[0]?.holders ?? [];
+test("the empty job ends the alert, and leaves a run that is about to start alone", async () => {
+  const { app, dueAt, starts, markPreviousRun, isOverdue } = await startSchedule(() => {});
+  expect(await isOverdue()).toBe(true);
 
-  expect(listed).toMatchObject([{ name: "t:7:calls", holders: { length: 2 } }]);
-  expect(await send(app, { name: "t:70:calls", holder: { owner: "web-1" } })).toBe(403);
-  expect(await send(app, { name: "t:7:calls" })).toBe("OPTIONS");
-  expect(await send(app, { name: "t:7:calls", holder })).toEqual({ freed: true });
-  expect(await send(app)).toMatchObject([{ holders: { length: 1 } }]);
+  await markPreviousRun();
+  expect(await isOverdue()).toBe(false);
+
+  await app.clock.advance(MINUTE);
+  expect(starts).toEqual([dueAt]);
+});
+
+test("the empty job does not finish a later run that has failed", async () => {
+  const { app, dueAt, starts, markPreviousRun } = await startSchedule((start) => {
+    if (start === 1) throw new Error("The first start fails");
+  });
+  await app.clock.advance(5000);
+  expect(starts).toEqual([dueAt]);
+
+  await markPreviousRun();
+  await app.clock.advance(MINUTE);
+
+  expect(starts).toEqual([dueAt, dueAt]);
 });
