@@ -3,7 +3,7 @@ import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { TABLES } from "../../../examples/fencing/fenced-row.ts";
-import { createLocks, isLockError } from "../../../src/index.ts";
+import { createLocks } from "../../../src/index.ts";
 import { sampleFunction } from "../../support/docs/samples.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
@@ -32,7 +32,7 @@ async function setUp() {
       return db.query(text, values);
     }
 
-    const scope = { locks, isLockError, db: { query } };
+    const scope = { locks, db: { query } };
     const deposit = (await sampleFunction<AddToBalance>("deposit.ts", "addToBalance", scope))(7, amount);
     await stall.opened;
     return function finish(): Promise<void> {

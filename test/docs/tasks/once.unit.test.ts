@@ -133,7 +133,8 @@ describe("the payment", () => {
 
   test("with a lock per customer, each invoice still has its own key", async () => {
     const { provider, pay } = setUp(PAID);
-    const code = SAMPLE.replace(/const name = .*/, 'const name = "customer:7";');
+    const code = SAMPLE.replace(/`invoice:.*?`/, '"customer:7"');
+    expect(code).not.toBe(SAMPLE);
     await pay({ code });
     await pay({ code, invoice: 43 });
 

@@ -12,7 +12,7 @@ const PAY = findSample("pay.ts", "store.transaction(");
 /** The application's pool, which the later samples use too. */
 const POOL = PAY.slice(0, PAY.indexOf("await locks"));
 const GUARDED = PAY.slice(POOL.length);
-const RECORDS_COMMIT = findSample(PAGE, "isCommitted");
+const RECORDS_COMMIT = findSample(PAGE, "isDone");
 const WITH_PG = findSample(PAGE, "migrate(tx)");
 const WITH_DRIZZLE = findSample(PAGE, "drizzle(db)");
 const UNGUARDED = findSample(PAGE, "migrate(db)");
@@ -77,12 +77,11 @@ test("it writes nothing once another caller has claimed the lock", async () => {
 
 test.each([
   ["before", "lease.signal.throwIfAborted();", "LOST", false],
-  ["after", "isCommitted = true;", "resolved", true],
+  ["after", "isDone = true;", "resolved", true],
 ])("a deploy %s the commit is told apart by the page's variable", async (_, nextLine, outcome, paid) => {
   const deploy = "await new Promise((end) => { lease.signal.onabort = end; locks.close(); });";
-  const body = RECORDS_COMMIT.replace(/^import .*/, "").replace(nextLine, `${deploy}$&`);
-  const program = `import { isLockError } from "holdfast";
-    async function pay() { ${body} }
+  const body = RECORDS_COMMIT.replace(nextLine, `${deploy}$&`);
+  const program = `async function pay() { ${body} }
     console.log(await pay().then(() => "resolved", (error) => error.code));`;
 
   expect(await payWith(program)).toEqual({ printed: expect.stringMatching(new RegExp(`^${outcome}$`, "m")), paid });
