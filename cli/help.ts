@@ -11,7 +11,7 @@ Examples:
   holdfast dev`;
 
 export const SERVERS_HELP = `
-Redis connection, in order of precedence:
+Redis connection (--redis overrides the variables):
   --redis URL (repeat it for a quorum of independent servers)
   REDIS_URL (separate URLs with spaces for a quorum)
   UPSTASH_REDIS_REST_URL and UPSTASH_REDIS_REST_TOKEN
