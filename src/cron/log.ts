@@ -1,16 +1,16 @@
 // What `schedule` prints without `onError`. It never prints the error object, which may carry a request's credentials.
 import { isLockError } from "../api/errors.ts";
-import { formatError, truncate } from "../backend/redact.ts";
+import { formatError, redactTokensAndSettings, truncate } from "../backend/redact.ts";
 import { printMessage } from "../core/default-log.ts";
 
 /** Each matches the start of something that may be a secret, which is kept, and then its rest, which is cut. */
 const SECRET_PARTS = [
-  /(:\/\/[^\s/?#]*[/?#])\S+/g,
-  /(\?)[\w%.[\]-]+=\S*/g,
-  /(\bCommand (?:failed|timed out|was)[^:\n]{0,80}: ).*/g,
-  /(\bparams: ).*/s,
-  // How each runtime's `fetch` rejects a URL or a header.
-  /(parse URL from |Invalid URL: |includes credentials: |\bHeaders\.\w+: |[Ii]nvalid (?:header )?value: ).*/s,
+  /(:\/\/[^\s/?#&;]*[/?#&;])\S+/g,
+  /([?&])[\w%.[\]-]+=\S*/g,
+  /(\bCommand(?: failed| timed out| was|'s std)[^:\n]{0,80}: ).*/g,
+  // A query's parameters, and then how each runtime's `fetch` and node-fetch reject a URL or a header.
+  /(\bparams: |parse URL from |Invalid URL: |includes credentials: |API cannot load: ).*/s,
+  /(\bHeaders\.\w+: |[Ii]nvalid (?:header name|(?:header )?value): ).*|^.*(?= is not a legal HTTP header)/s,
 ];
 
 /** A stack frame that has a position, but not in a package or the runtime. */
@@ -24,10 +24,11 @@ export function logError(name: string, error: unknown): void {
 }
 
 function describeError(error: unknown, depth = 3): string {
-  const { code, cause, errors, stderr } = Object(error);
-  let text = formatError(error, 0).replace("[object Object]", 'an object without a message, which "onError" would get');
-  // A command can have several lines, and only `stderr` shows where its output begins.
-  if (stderr !== undefined) text = text.replace(/(?<=^Command .*\n).*/s, () => formatError(stderr ?? ""));
+  const { message, code, cause, errors, cmd, stderr } = Object(error);
+  // A command can have several lines, and only `cmd` or `stderr` shows where its output begins.
+  let text = formatError(typeof cmd === "string" ? `${message}`.replace(`: ${cmd}`, ": …") : error, 0);
+  if (stderr !== undefined) text = text.replace(/^(Command.*?\n).*/s, (_, line) => line + formatError(stderr ?? ""));
+  text = redactTokensAndSettings(text).replace("[object Object]", 'an object without a message (see "onError")');
   for (const part of SECRET_PARTS) text = text.replace(part, "$1…");
   if (code && !text.includes(formatError(code))) text += ` (code ${formatError(code)})`;
 

@@ -1,5 +1,5 @@
 // What `schedule` prints without `onError`.
-import { execSync } from "node:child_process";
+import { exec, execSync } from "node:child_process";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { schedule } from "../../src/cron.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
@@ -89,12 +89,19 @@ test.for([
   "request to https://api.test?key=s3cret failed",
   "Request failed with status code 404: POST https://hooks.test/services/T0/s3cret",
   "GET /v1/rates?page=2&api_key=s3cret returned 429",
+  "request to https://api.test/verify?email=ann@shop.test&api_key=s3cret failed",
+  '[GET] "https://api.test/search?q=two words&key=s3cret": 401 Unauthorized',
+  "cannot connect to sqlserver://db:1433;user=sa;pwd=s3cret",
+  "cannot connect with host=db password=s3cret",
+  "Command's stdout was larger than 100000000 characters: mysqldump -ps3cret app",
   "Command failed: PGPASSWORD=s3cret pg_dump app\npg_dump: connection refused",
   "Command failed with exit code 2: mysqldump -ps3cret app",
   "Command timed out after 5000 milliseconds: mysqldump -ps3cret app",
   "Failed query: insert into sessions values ($1, $2)\nparams: 7,\ns3cret",
   "Invalid URL: 'sk_s3cret'",
   'Invalid header value: "s3cret"',
+  'Invalid header name: "Authorization: Basic s3cret"',
+  "Fetch API cannot load: key:s3cret",
   "Header 'x-api-key' has invalid value: 's3cret'",
 ])("the secret is cut from a message and from a cause: %j", async (message) => {
   const line = await logOf(new Error(message, { cause: new Error(message) }));
@@ -108,6 +115,28 @@ test("a command of several lines is cut, and its output stays", async () => {
 
   expect(line).toContain("Command failed: … refused");
   expect(line).not.toContain("s3cret");
+});
+
+test("a command of several lines is also cut if its error has no stderr", async () => {
+  const error = await new Promise((resolve) => exec("true\nKEY=s3cret\necho refused >&2; exit 1", resolve));
+
+  const line = await logOf(wrap(error));
+
+  expect(line).toContain("Command failed: … refused");
+  expect(line).not.toContain("s3cret");
+});
+
+test("the header that node-fetch 2 rejects is cut", async () => {
+  const line = await logOf(wrap(new TypeError("s3cret\n is not a legal HTTP header value")));
+
+  expect(line).toContain("(cause: … is not a legal HTTP header value)");
+});
+
+// With quadratic work, this would not end.
+test("a command's output of many lines is logged", async () => {
+  const stderr = "row skipped\n".repeat(300_000);
+
+  expect(await logOf(Object.assign(new Error(stderr), { stderr }))).toContain("failed: row skipped");
 });
 
 test.for([
