@@ -42,8 +42,7 @@ export async function lock(
       return { code: EXIT.done };
     } catch (error) {
       // The user never received the token, so they cannot release the lock themselves.
-      let isReleased = true;
-      if (lease) isReleased = await releaseUnused({ lease }, session);
+      const isReleased = !lease || (await releaseUnused({ lease }, session));
 
       if (error instanceof InterruptedError) return exitOfSignal(error.signal);
       const code = isReleased ? EXIT.refused : EXIT.unreachable;

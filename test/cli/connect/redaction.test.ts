@@ -92,3 +92,8 @@ test.for([
 ] as const)("if the password is the hostname, %j is printed as %j", ([text, printed]) => {
   expect(redactForeignText(text, readRedisServers(["redis://:redis@redis:6379"], {}))).toBe(printed);
 });
+
+test("the status of a REST error does not reveal that the token is one of its words", () => {
+  const text = "HTTP 401: WRONGPASS invalid username-password pair";
+  expect(redactForeignText(text, readRedisServers(["redis://:password@redis:6379"], {}))).toBe(text);
+});
