@@ -8,6 +8,9 @@ const SECRET_PARTS = [
   /(:\/\/[^\s/?#&;]*[/?#&;])\S+/g,
   /([?&])[\w%.[\]-]+=\S*/g,
   /(\bCommand(?: failed| timed out| was|'s std)[^:\n]{0,80}: ).*/g,
+  // How `JSON.parse` and Node.js quote their input.
+  /(^Unexpected token '.', ).{1,80}(?= is not valid JSON)/s,
+  /(\bReceived (?:type string \()?)'.*/s,
   // A query's parameters, and then how each runtime's `fetch` and node-fetch reject a URL or a header.
   /(\bparams: |parse URL from |Invalid URL: |includes credentials: |API cannot load: ).*/s,
   /(\bHeaders\.\w+: |[Ii]nvalid (?:header name|(?:header )?value): ).*|^.*(?= is not a legal HTTP header)/s,

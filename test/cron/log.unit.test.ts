@@ -98,6 +98,8 @@ test.for([
   "Command failed with exit code 2: mysqldump -ps3cret app",
   "Command timed out after 5000 milliseconds: mysqldump -ps3cret app",
   "Failed query: insert into sessions values ($1, $2)\nparams: 7,\ns3cret",
+  `Unexpected token 'k', "key=s3cret" is not valid JSON`,
+  "The argument 'path' must be a string without null bytes. Received 's3cret'",
   "Invalid URL: 'sk_s3cret'",
   'Invalid header value: "s3cret"',
   'Invalid header name: "Authorization: Basic s3cret"',
