@@ -94,8 +94,8 @@ function explainPipelineError(error: unknown, args: string[]): never {
     });
   }
 
-  // The client drops the status of a response that is not JSON.
-  if (Object(error).name === "UpstashJSONParseError") {
+  // The client drops the status of a response without Upstash's JSON.
+  if (/^(Unable to parse response body|undefined, command was)/.test(message)) {
     throw new AdapterError(message, { hint: "Upstash or a gateway is unavailable, unless the URL is wrong" });
   }
 

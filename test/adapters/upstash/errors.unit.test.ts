@@ -29,14 +29,24 @@ describe.for([
   { client: "fetch", connect: () => upstash({ url, token }) },
   { client: "an @upstash/redis client", connect: () => upstash(new UpstashRedis({ url, token })) },
 ])("through $client", ({ connect }) => {
-  test.for([429, 502])("a gateway's page with the status %i is reported as an outage", async (status) => {
+  test.for([
+    { status: 429, body: "<html>Sorry</html>" },
+    { status: 502, body: "<html>Sorry</html>" },
+    { status: 503, body: '{"message":"Sorry"}' },
+  ])("HTTP $status with $body is reported as an outage", async ({ status, body }) => {
     const attempt = () => failsWith("BACKEND", createLocks(connect(), { onEvent() {} }).query("a"));
 
-    const { message } = await withOwnFetch(responding(status, "<html>Sorry</html>"), attempt);
+    const { message } = await withOwnFetch(responding(status, body), attempt);
 
     expect(message).toContain("Upstash or a gateway is unavailable");
     expect(message).not.toContain("Check that Redis is running");
   });
+});
+
+test("Upstash's own server error is not blamed on the URL either", async () => {
+  const locks = createLocks(upstash({ url, token, fetch: responding(500, '{"error":"Sorry"}') }), { onEvent() {} });
+
+  expect((await failsWith("BACKEND", locks.query("a"))).message).toMatch(/HTTP 500: Sorry\. Try again later\.$/);
 });
 
 test("a gateway's timeout is retried, even with a JSON error", async () => {
