@@ -55,7 +55,7 @@ if you increase --grace. With --replicas, keep --ttl at 18s or more.
 
 With --cron, your scheduler starts run on every machine. One runs COMMAND for
 the latest due time, and the others exit with 0. Only exit code 0 finishes the
-run, and a call after any other end exits with 2. So does one that comes long
+run. A call after a recorded failure exits with 2, as does one that comes long
 after its run has started, because the scheduler then does not match --cron.
 --wait defaults to 1m, and also covers a server that is down when run starts.
 

@@ -94,7 +94,7 @@ export interface LastRun {
   readonly startedAt: Date;
   /** `undefined` while it is running, and if it failed or was interrupted. */
   readonly finishedAt: Date | undefined;
-  /** When the job threw, or returned after its signal had aborted. `undefined` after a crash, or once another run has started. */
+  /** When the job threw, or returned after its signal had aborted. A crash or a lost lock records nothing, and the next start clears it. */
   readonly failedAt: Date | undefined;
   /** The `owner` option of the call that ran it. `undefined` if a run for an earlier time has started since. */
   readonly owner: string | undefined;
