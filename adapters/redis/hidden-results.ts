@@ -28,7 +28,7 @@ function storesSecret(script: string, args: string[]): boolean {
 
 /** A result is the last argument of its script. The clients send a Buffer's bytes without converting it to text. */
 function hideResult(args: string[]): string[] {
-  const bytes = getNodeGlobal("Buffer").from(args.at(-1) ?? "");
+  const bytes = getNodeGlobal("Buffer", "node:buffer").from(args.at(-1) ?? "");
   Object.defineProperties(bytes, { toString: PLACEHOLDER, toJSON: PLACEHOLDER });
 
   // Nothing between here and the client reads this argument.

@@ -8,8 +8,6 @@ interface NodeGlobals {
 
 declare const process: { getBuiltinModule(name: string): NodeGlobals };
 
-const MODULES = { Buffer: "node:buffer", setImmediate: "node:timers" };
-
-export function getNodeGlobal<Name extends keyof NodeGlobals>(name: Name): NodeGlobals[Name] {
-  return (globalThis as Partial<NodeGlobals>)[name] ?? process.getBuiltinModule(MODULES[name])[name];
+export function getNodeGlobal<Name extends keyof NodeGlobals>(name: Name, module: string): NodeGlobals[Name] {
+  return (globalThis as Partial<NodeGlobals>)[name] ?? process.getBuiltinModule(module)[name];
 }

@@ -83,7 +83,7 @@ async function checkHandshake(client: Client, reply: Promise<unknown>, kind: Com
 
 /** A timer would admit a second holder, because the client's next connection can be ready by the time it fires. */
 function waitForImmediate(): Promise<void> {
-  return new Promise((resolve) => getNodeGlobal("setImmediate")(resolve));
+  return new Promise((resolve) => getNodeGlobal("setImmediate", "node:timers")(resolve));
 }
 
 function failedHandshakeError(): Error {
