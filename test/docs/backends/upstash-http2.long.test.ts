@@ -33,6 +33,7 @@ async function callAfterSilence([executable = "", ...args]: string[], setup: str
 
   const program = `
     import { once } from "node:events";
+    import { hostname } from "node:os";
     import { createLocks } from "${new URL("../../../dist/index.js", import.meta.url)}";
     import { upstash } from "${new URL("../../../dist/upstash.js", import.meta.url)}";
     ${setup}
