@@ -4,6 +4,7 @@ import { oneAtATime } from "../../../adapters/database/query.ts";
 import type { Change, Row } from "../../../adapters/engine/row.ts";
 import type { RowStore } from "../../../adapters/engine/store.ts";
 import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -173,4 +174,37 @@ test("a grant whose response was lost is released, although its resend never get
 
   expect(error).toMatchObject({ code: "BACKEND" });
   expect(await finish(locks.query("large lost"))).toMatchObject({ held: false });
+});
+
+test("a grant whose response was lost is released, although the database refuses its resend's own read", async () => {
+  const { store, locks, onWritten, load } = await setUp(0);
+  let calls: Promise<unknown> | undefined;
+  onWritten.mockImplementationOnce(async () => {
+    calls = Promise.all(namesOf(3).map(load));
+    await new Promise((resolve) => setTimeout(resolve, 5));
+    vi.spyOn(store, "read").mockRejectedValueOnce(new AdapterError("no free connection", { definitive: true }));
+    throw Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
+  });
+
+  const { error } = await finish(outcome(locks.acquire("large lost", { maxAttempts: 1 })));
+  await finish(Promise.resolve(calls));
+  await vi.advanceTimersByTimeAsync(30_000);
+
+  expect(error).toMatchObject({ code: "BACKEND" });
+  expect(await finish(locks.query("large lost"))).toMatchObject({ held: false });
+});
+
+test("a step that gets no slot does not fail with the size error of an attempt that it had shared", async () => {
+  const { store, locks } = await setUp(0);
+  let queries: Promise<unknown> | undefined;
+  vi.spyOn(store, "write").mockImplementationOnce(async () => {
+    queries = Promise.all(namesOf(60).map((name) => outcome(locks.query(`large query ${name}`))));
+    await new Promise((resolve) => setTimeout(resolve, 5));
+    throw new AdapterError("the row is too large", { kind: "too-large", definitive: true });
+  });
+
+  const results = await finish(Promise.all([1, 2].map(() => outcome(locks.acquire("x", { limit: 2 })))));
+  await finish(Promise.resolve(queries));
+
+  expect(results.map(({ error }) => error)).toEqual([undefined, undefined]);
 });
