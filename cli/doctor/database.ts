@@ -2,6 +2,7 @@ import { adviceFor } from "../connect/advice.ts";
 import { redactForeignText, type Server } from "../connect/servers.ts";
 import { errorText } from "../errors.ts";
 import { type Examination, type Finding, unreachableResult } from "./findings.ts";
+import { runTrial, type TrialBackend } from "./trial.ts";
 
 /**
  * Some checks, and the name and status of the finding that replaces theirs if the server rejects one of them. `run`
@@ -35,13 +36,21 @@ export async function examineDatabase(
   return { reachable: true, findings };
 }
 
-/** Returns the finding that replaces the test locks after a failed check, or if there is another `reason` to skip them. */
-export function skippedTrialFindings(earlier: readonly Finding[], reason: string | undefined): Finding[] | undefined {
+/** Acquires test locks, unless a check has failed or there is another `reason` to skip them. */
+export async function tryLocks(
+  earlier: readonly Finding[],
+  reason: string | undefined,
+  { isServerError, ...backend }: TrialBackend & { isServerError(error: unknown): boolean },
+): Promise<Finding[]> {
   const isAlreadyReported = earlier.some(({ check }) => check === "locks");
   if (isAlreadyReported) return [];
 
   const skipped = earlier.some(({ status }) => status === "fail") ? "because of the failure above" : reason;
-  return skipped ? [{ check: "locks", status: "note", found: `no test lock was acquired, ${skipped}` }] : undefined;
+  if (skipped) return [{ check: "locks", status: "note", found: `no test lock was acquired, ${skipped}` }];
+
+  // If the server rejects writes, the test lock's error says so more clearly.
+  const ignoreRejection = (error: unknown) => (isServerError(error) ? undefined : Promise.reject(error));
+  return runTrial({ ...backend, cleanUp: (...keys) => backend.cleanUp(...keys).catch(ignoreRejection) });
 }
 
 /** The only finding for a table of the application, which `doctor` must neither change nor advise changing. */

@@ -1,11 +1,10 @@
 import { rowKeyOf } from "../../adapters/database/row-key.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
-import { examineDatabase, skippedTrialFindings } from "./database.ts";
+import { examineDatabase, tryLocks } from "./database.ts";
 import type { CheckOptions, Examination, Finding } from "./findings.ts";
 import { checkServer } from "./postgres-server.ts";
 import { checkTable, tableNameParts } from "./postgres-table.ts";
 import { checkTiming } from "./timing.ts";
-import { runTrial } from "./trial.ts";
 
 const SELECT_NOW = "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS now";
 
@@ -21,18 +20,11 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
   async function checkTableAndLocks(findings: Finding[]): Promise<Finding[]> {
     const table = await checkTable(connection);
     findings.push(...table.findings);
-    return skippedTrialFindings(findings, table.noTrial) ?? testLocks();
-  }
-
-  const testLocks = () =>
-    runTrial({
+    return tryLocks(findings, table.noTrial, {
       ...options,
       transport: connection.transport,
-      // If the server rejects writes, the test lock's error says so more clearly.
-      cleanUp: (key) =>
-        query(`DELETE FROM ${tableNameParts(server).quoted} WHERE key = $1::text`, rowKeyOf(key)).catch((error) => {
-          if (!isServerError(error)) throw error;
-        }),
+      cleanUp: (key) => query(`DELETE FROM ${tableNameParts(server).quoted} WHERE key = $1::text`, rowKeyOf(key)),
+      isServerError,
       notifications: {
         name: "LISTEN/NOTIFY",
         wakeups: connection.wakeups,
@@ -40,6 +32,7 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
         advice: () => "Check for a connection pooler or proxy that does not forward notifications",
       },
     });
+  }
 
   const serverTime = async () => Number((await query<{ now: number }>(SELECT_NOW))[0]?.now);
   return examineDatabase(server, isServerError, [
