@@ -29,8 +29,11 @@ export interface Session {
   replace(): void;
 }
 
+/** MySQL's response to a statement that returns no rows. */
+type OkPacket = { affectedRows: number; serverStatus: number; warningStatus: number };
+
 /** The rows of a SELECT, with every value read as UTF-8, or the fields of the server's OK packet. */
-export type Result = Record<string, string>[] | { affectedRows: number; serverStatus: number; warningStatus: number };
+export type Result = Record<string, string>[] | OkPacket;
 
 /** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */
 const QUERY_TIMEOUT = 10_000;
@@ -100,12 +103,6 @@ function send(session: Session, sql: string): Promise<Result> {
     // Leave out the tokens: the driver's error has the statement, and the message of a syntax error quotes part of it.
     throw Object.assign(new Error(message.replace(/ near '.*/s, "")), { code, sqlState });
   });
-}
-
-/** MySQL's response to a statement that returns no rows. */
-interface OkPacket {
-  serverStatus?: number;
-  warningStatus?: number;
 }
 
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
