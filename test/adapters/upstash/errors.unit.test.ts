@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Fetch, upstash } from "../../../adapters/upstash.ts";
 import { subscribe } from "../../../adapters/upstash-subscribe.ts";
-import { createLocks, type LockEvent } from "../../../src/index.ts";
+import { createLocks, type LockEvent, type Transport } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { withOwnFetch } from "../../support/own-fetch.ts";
@@ -25,6 +25,11 @@ test.each([
   expect(fetch).toHaveBeenCalledOnce();
 });
 
+/** The clock does not advance, so the cleanup is not retried. */
+function failAttempt(transport: Transport): Promise<Error> {
+  return failsWith("BACKEND", createLocks(transport, { clock: virtualClock(), onEvent() {} }).tryAcquire("a"));
+}
+
 describe.for([
   { client: "fetch", connect: () => upstash({ url, token }) },
   { client: "an @upstash/redis client", connect: () => upstash(new UpstashRedis({ url, token })) },
@@ -34,7 +39,7 @@ describe.for([
     { status: 502, body: "<html>Sorry</html>" },
     { status: 503, body: '{"message":"Sorry"}' },
   ])("HTTP $status with $body is reported as an outage", async ({ status, body }) => {
-    const attempt = () => failsWith("BACKEND", createLocks(connect(), { onEvent() {} }).query("a"));
+    const attempt = () => failAttempt(connect());
 
     const { message } = await withOwnFetch(responding(status, body), attempt);
 
@@ -44,9 +49,9 @@ describe.for([
 });
 
 test("Upstash's own server error is not blamed on the URL either", async () => {
-  const locks = createLocks(upstash({ url, token, fetch: responding(500, '{"error":"Sorry"}') }), { onEvent() {} });
+  const { message } = await failAttempt(upstash({ url, token, fetch: responding(500, '{"error":"Sorry"}') }));
 
-  expect((await failsWith("BACKEND", locks.query("a"))).message).toMatch(/HTTP 500: Sorry\. Try again later\.$/);
+  expect(message).toMatch(/HTTP 500: Sorry\. Try again later\.$/);
 });
 
 test("a gateway's timeout is retried, even with a JSON error", async () => {
