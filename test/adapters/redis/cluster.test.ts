@@ -9,6 +9,7 @@ import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
 import { respClient, sendOnce } from "../../support/redis/resp.ts";
 import { slotOf } from "../../support/redis/slot.ts";
 import { listLockNames } from "../../support/stores/store.ts";
@@ -100,15 +101,14 @@ describe.each([
   });
 });
 
-test.each(UNCONNECTED)("pub/sub says that an unconnected %s cluster has no nodes", async (_, make) => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
+test.each(UNCONNECTED)("pub/sub says that an unconnected %s cluster has no nodes", (_, make) =>
+  withOwnFakeTimers(async () => {
+    const failure = rejection((make().wakeups as Wakeups).listen("news", () => {}));
+    await vi.runAllTimersAsync();
 
-  const failure = rejection((make().wakeups as Wakeups).listen("news", () => {}));
-  await vi.runAllTimersAsync();
-
-  expect(`${await failure}`).toMatch(/has not discovered any nodes yet.* waiters fall back to polling/);
-});
+    expect(`${await failure}`).toMatch(/has not discovered any nodes yet.* waiters fall back to polling/);
+  }),
+);
 
 test("a subscription starts once an ioredis Cluster has discovered its nodes", async () => {
   const cluster = new Cluster(nodes, { lazyConnect: true });
