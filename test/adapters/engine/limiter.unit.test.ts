@@ -1,13 +1,14 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { aroundEach, beforeEach, expect, test, vi } from "vitest";
 import { Limiter, Priority } from "../../../adapters/engine/limiter.ts";
 import { outcome } from "../../support/outcome.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
+
+aroundEach((runTest) => withOwnFakeTimers(runTest, { toFake: ["setTimeout", "clearTimeout", "performance"] }));
 
 let limiter: Limiter;
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   limiter = new Limiter({ slots: 1, slotTtl: Infinity }, "Check it");
 });
-afterEach(() => void vi.useRealTimers());
 
 const start = (runTime: number, priority: Priority = Priority.request) =>
   outcome(limiter.run({}, priority, () => new Promise((resolve) => setTimeout(resolve, runTime))));

@@ -6,6 +6,7 @@ import { Resender } from "../../../adapters/support/resend.ts";
 import type { Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { RECORD_PREFIX } from "../../../src/protocol/keys.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
 
 const errorWith = (message: string, more?: object) => Object.assign(new Error(message), more);
 const RESET = errorWith("read ECONNRESET", { code: "ECONNRESET" });
@@ -92,26 +93,25 @@ test("concurrent calls each get past two dead connections", async () => {
   expect(await crowd(command)).toEqual(Array(12).fill("OK"));
 });
 
-test("a new call helps a crowd past the dead connections of other traffic", async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const resender = createResender();
-  let deadConnections = 55;
-  const command = async () => {
-    const isDead = deadConnections-- > 0;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    if (isDead) throw RESET;
-    return "OK";
-  };
-  const call = () => resender.send(command).catch(() => "failed");
+test("a new call helps a crowd past the dead connections of other traffic", () =>
+  withOwnFakeTimers(async () => {
+    const resender = createResender();
+    let deadConnections = 55;
+    const command = async () => {
+      const isDead = deadConnections-- > 0;
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      if (isDead) throw RESET;
+      return "OK";
+    };
+    const call = () => resender.send(command).catch(() => "failed");
 
-  const calls = Array.from({ length: 20 }, call);
-  await vi.advanceTimersByTimeAsync(150);
-  calls.push(call());
+    const calls = Array.from({ length: 20 }, call);
+    await vi.advanceTimersByTimeAsync(150);
+    calls.push(call());
 
-  await vi.runAllTimersAsync();
-  expect(await Promise.all(calls)).toEqual(Array(21).fill("OK"));
-});
+    await vi.runAllTimersAsync();
+    expect(await Promise.all(calls)).toEqual(Array(21).fill("OK"));
+  }));
 
 test("a crowd whose connections all drop does not multiply its requests", async () => {
   const resender = createResender();
@@ -129,22 +129,21 @@ test("a crowd whose connections all drop leaves no resends for the next command"
   expect(await sendsOf(RESET, resender)).toBe(1);
 });
 
-test("steady traffic whose connections all drop uses up the resends", async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const resender = createResender();
-  const roundTrip = () => new Promise<void>((resolve) => setTimeout(resolve, 100));
+test("steady traffic whose connections all drop uses up the resends", () =>
+  withOwnFakeTimers(async () => {
+    const resender = createResender();
+    const roundTrip = () => new Promise<void>((resolve) => setTimeout(resolve, 100));
 
-  const sends: Promise<number>[] = [];
-  for (let command = 0; command < 100; command++) {
-    sends.push(sendsOf(RESET, resender, roundTrip));
-    await vi.advanceTimersByTimeAsync(10);
-  }
-  await vi.runAllTimersAsync();
+    const sends: Promise<number>[] = [];
+    for (let command = 0; command < 100; command++) {
+      sends.push(sendsOf(RESET, resender, roundTrip));
+      await vi.advanceTimersByTimeAsync(10);
+    }
+    await vi.runAllTimersAsync();
 
-  // Each command has three resends of its own, and all of them together may restore 64.
-  expect((await Promise.all(sends)).reduce((sum, each) => sum + each)).toBeLessThanOrEqual(100 * 4 + 64);
-});
+    // Each command has three resends of its own, and all of them together may restore 64.
+    expect((await Promise.all(sends)).reduce((sum, each) => sum + each)).toBeLessThanOrEqual(100 * 4 + 64);
+  }));
 
 test("a command is not resent once its caller has given up", async () => {
   vi.useFakeTimers();
