@@ -121,8 +121,8 @@ export async function runScheduled(
 
 /**
  * Checks whether a job has failed or was missed. It takes the latest due time that is at least `grace` old, and resolves
- * to `true` unless a run for that time or a later one has finished. A new or moved job can therefore be overdue until it runs. A
- * due time that is over 32 days old gives `false`, because its run may no longer be on record.
+ * to `true` unless a run for that time or a later one has finished. A new or moved job can therefore be overdue until it
+ * runs. A due time that is over 32 days old gives `false`, because its run may no longer be on record.
  *
  * @param locks An instance from `createLocks`.
  * @param name The name that was passed to `schedule` or `runScheduled`.

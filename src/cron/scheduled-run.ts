@@ -271,8 +271,8 @@ export class ScheduledRun {
     const start = this.#starts.get(fence) ?? this.#createStart(fence);
     this.#starts.set(fence, start);
     // The loop does not rely on the history for this pause, or it would spin on a backend that loses it.
-    if (this.#occasion.repeatable)
-      this.repeatAt = start.run.startedAt + pauseAfter(this.#plan.repeats, this.#occasion.period);
+    const pause = pauseAfter(this.#plan.repeats, this.#occasion.period);
+    if (this.#occasion.repeatable) this.repeatAt = start.run.startedAt + pause;
 
     const text = this.#encodeHistoryWith(start);
     const isAccepted = await this.#results.store(claim, this.#toResult(fence - 1, text, start), send);
