@@ -23,18 +23,18 @@ export const lengthOf = ({ start, end }: Period): number => end - start;
 export const isWithin = ({ start, end }: Period, time: number): boolean => time >= start && time < end;
 
 /** Whether a call at this time is an early one for the next period, because timers and clocks are not exact. */
-export function isEarlyForNext({ start, end }: Period, time: number): boolean {
-  return end - time <= clamp((end - start) / 240, 250, MINUTE);
+export function isEarlyForNext(period: Period, time: number): boolean {
+  return period.end - time <= clamp(lengthOf(period) / 240, 250, MINUTE);
 }
 
 /** Whether a call at this time is for the next period if it turns out not to be a duplicate. */
-export function mayBeForNext({ start, end }: Period, time: number): boolean {
-  return end - time <= Math.min((end - start) / 4, MINUTE);
+export function mayBeForNext(period: Period, time: number): boolean {
+  return period.end - time <= Math.min(lengthOf(period) / 4, MINUTE);
 }
 
 /** How long after a run's start a call can still be another delivery of its trigger. Some are up to an hour late. */
-export function duplicateWindowOf({ start, end }: Period): number {
-  return clamp((end - start) / 4, MINUTE, 61 * MINUTE);
+export function duplicateWindowOf(period: Period): number {
+  return clamp(lengthOf(period) / 4, MINUTE, 61 * MINUTE);
 }
 
 export const toDate = (time: number | string): Date => new Date(time);
