@@ -159,39 +159,45 @@ test("a call that gives up after its shared read lets later calls go first", asy
   expect(largeReads.indexOf("large abandoned")).toBeGreaterThan(largeReads.indexOf("large later"));
 });
 
-test("a grant whose response was lost is released, although its resend never gets a slot", async () => {
-  const { locks, onWritten, burst } = await setUp(60);
+/** Acquires "large lost" on a connection that drops after the write, and resolves to the error once all calls have ended. */
+async function loseGrant(
+  { locks, onWritten }: Awaited<ReturnType<typeof setUp>>,
+  startOtherCalls: () => Promise<unknown>,
+  beforeDrop?: () => void,
+): Promise<unknown> {
   let calls: Promise<unknown> | undefined;
   onWritten.mockImplementationOnce(async () => {
-    calls = burst();
+    calls = startOtherCalls();
     await new Promise((resolve) => setTimeout(resolve, 5));
+    beforeDrop?.();
     throw Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
   });
 
   const { error } = await finish(outcome(locks.acquire("large lost", { maxAttempts: 1 })));
   await finish(Promise.resolve(calls));
   await vi.advanceTimersByTimeAsync(30_000);
+  return error;
+}
+
+test("a grant whose response was lost is released, although its resend never gets a slot", async () => {
+  const setup = await setUp(60);
+
+  const error = await loseGrant(setup, setup.burst);
 
   expect(error).toMatchObject({ code: "BACKEND" });
-  expect(await finish(locks.query("large lost"))).toMatchObject({ held: false });
+  expect(await finish(setup.locks.query("large lost"))).toMatchObject({ held: false });
 });
 
 test("a grant whose response was lost is released, although the database refuses its resend's own read", async () => {
-  const { store, locks, onWritten, load } = await setUp(0);
-  let calls: Promise<unknown> | undefined;
-  onWritten.mockImplementationOnce(async () => {
-    calls = Promise.all(namesOf(3).map(load));
-    await new Promise((resolve) => setTimeout(resolve, 5));
-    vi.spyOn(store, "read").mockRejectedValueOnce(new AdapterError("no free connection", { definitive: true }));
-    throw Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
-  });
+  const setup = await setUp(0);
+  const loadSmallRows = () => Promise.all(namesOf(3).map(setup.load));
+  const refuseRead = () =>
+    vi.spyOn(setup.store, "read").mockRejectedValueOnce(new AdapterError("no free connection", { definitive: true }));
 
-  const { error } = await finish(outcome(locks.acquire("large lost", { maxAttempts: 1 })));
-  await finish(Promise.resolve(calls));
-  await vi.advanceTimersByTimeAsync(30_000);
+  const error = await loseGrant(setup, loadSmallRows, refuseRead);
 
   expect(error).toMatchObject({ code: "BACKEND" });
-  expect(await finish(locks.query("large lost"))).toMatchObject({ held: false });
+  expect(await finish(setup.locks.query("large lost"))).toMatchObject({ held: false });
 });
 
 test("a step that gets no slot does not fail with the size error of an attempt that it had shared", async () => {
