@@ -1,4 +1,5 @@
 // What `schedule` prints without `onError`.
+import { AsyncLocalStorage } from "node:async_hooks";
 import { exec, execSync } from "node:child_process";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { schedule } from "../../src/cron.ts";
@@ -8,9 +9,12 @@ import { fail, HOUR, type Job } from "./support.ts";
 
 const HOURLY = { cron: "0 * * * *" };
 
+/** Collects what the rest of this test prints. Another file's retries may still be printing too. */
 function captureLog(): string[] {
   const lines: string[] = [];
-  const log = vi.spyOn(console, "error").mockImplementation((line) => lines.push(line));
+  const ownLines = new AsyncLocalStorage<string[]>();
+  ownLines.enterWith(lines);
+  const log = vi.spyOn(console, "error").mockImplementation((line) => ownLines.getStore()?.push(line));
   onTestFinished(() => log.mockRestore());
   return lines;
 }
