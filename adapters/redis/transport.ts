@@ -67,6 +67,9 @@ export function createRedisSenders(client: object, send: SendCommand): Senders {
   };
 }
 
+/** An entry of the response to CLUSTER SLOTS. */
+export type SlotRange = [first: number, last: number, primary: [host: string, port: number, id: string]];
+
 /**
  * Returns the transports for a cluster's primaries. An unconnected client knows none, so it gets one that always fails.
  */

@@ -2,7 +2,7 @@
 // a primary whose connection has closed, and returns the seed nodes while the client connects.
 
 import type { Transport } from "../../../src/api/transport.ts";
-import { createRedisTransport } from "../transport.ts";
+import { createRedisTransport, type SlotRange } from "../transport.ts";
 import { connectionOptionsOf, type IoredisClient, type IoredisCluster } from "./client.ts";
 import { createClientTransport } from "./transport.ts";
 
@@ -69,6 +69,11 @@ export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
   if (cluster.status === "end" || !hasSlotMap(cluster)) return;
   // It has never been connected, so it has no shards at all.
   if (cluster.slots.length === 0) return;
+
+  // Ask first, because a reload opens a connection, which a full server refuses and a hung replica delays.
+  const ranges = (await cluster.call("CLUSTER", "SLOTS")) as SlotRange[];
+  const known = new Set(listShards(cluster).map(({ address }) => address));
+  if (ranges.every(([_first, _last, [host, port]]) => known.has(`${host}:${port}`))) return;
 
   const error = await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
   if (error) throw error;

@@ -6,7 +6,7 @@ import type { SendCommand } from "../../support/command.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError, translateRedirection } from "../errors.ts";
 import { withReplicas } from "../replicas.ts";
-import { createRedisTransport, primariesOrPlaceholder } from "../transport.ts";
+import { createRedisTransport, primariesOrPlaceholder, type SlotRange } from "../transport.ts";
 import {
   type AnyNodeRedisClient,
   isCluster,
@@ -24,8 +24,6 @@ export function createClientTransport(client: AnyNodeRedisClient): Transport {
 
   return backlogOf(client).transport(withClosedCheck(client, createCheckedSender(client)));
 }
-
-type SlotRange = [first: number, last: number, primary: [host: string, port: number, id: string]];
 
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
   const send: SendCommand = async ({ words, key }) => {

@@ -28,6 +28,13 @@ function waitForInfo({ url }: RedisServer, text: string): Promise<unknown> {
   return until(async () => (await sendOnce(url, "CLUSTER", "INFO")).includes(text), `${url} lacks ${text}`);
 }
 
+async function startOnlyShard(): Promise<RedisServer> {
+  const node = await startNode();
+  await sendOnce(node.url, "CLUSTER", "ADDSLOTS", ...Array.from({ length: 16_384 }, (_, slot) => `${slot}`));
+  await waitForInfo(node, "state:ok");
+  return node;
+}
+
 async function connectIoredis(Client: typeof Cluster | typeof Cluster5, seed: RedisServer): Promise<Transport> {
   const cluster = stack.adopt(new Client([{ host: seed.host, port: seed.port }]), (each) => each.disconnect());
   await cluster.ping();
@@ -52,9 +59,7 @@ async function addShardFor(key: string, old: RedisServer): Promise<void> {
 }
 
 beforeAll(async () => {
-  const first = await startNode();
-  await sendOnce(first.url, "CLUSTER", "ADDSLOTS", ...Array.from({ length: 16_384 }, (_, slot) => `${slot}`));
-  await waitForInfo(first, "state:ok");
+  const first = await startOnlyShard();
   idle = {
     "ioredis 5": await connectIoredis(Cluster5, first),
     "ioredis 6": await connectIoredis(Cluster, first),
@@ -79,4 +84,17 @@ test("list() on node-redis rejects until the client has discovered the new shard
 
   await locks.query("new");
   expect(await listLockNames(locks)).toEqual(["new", "old"]);
+});
+
+test.for([
+  { client: "ioredis 5", Client: Cluster5 },
+  { client: "ioredis 6", Client: Cluster },
+])("without a new shard, list() on $client works at maxclients", async ({ Client }) => {
+  const node = await startOnlyShard();
+  await using locks = createLocks(await connectIoredis(Client, node));
+  await locks.acquire("held");
+
+  await sendOnce(node.url, "CONFIG", "SET", "maxclients", "1");
+
+  expect(await listLockNames(locks)).toEqual(["held"]);
 });
