@@ -353,3 +353,11 @@ test.for(["pg", "postgres"])(
     await expectScheduledRunOnce((url, args) => inProject(driver, args, url), address(), locks);
   },
 );
+
+test("LOCK_PREFIX does not concern a database", async () => {
+  const env = { DATABASE_URL: address(), LOCK_PREFIX: "lock-staging:" };
+
+  expect(await runInSharedProcess([...THERE, "lock", fresh(), "--table", "unprefixed"], env)).toMatchObject({
+    code: 0,
+  });
+});
