@@ -7,7 +7,7 @@ import { locksOver, type Store } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 
 export function readsFormat1(store: Store): void {
-  test.each([1, 2, 3, 4, 5, 6])("the documents of format 1 keep their meaning: recording %i", async (recording) => {
+  test.each([1, 2, 3, 4, 5, 6, 7])("the documents of format 1 keep their meaning: recording %i", async (recording) => {
     const sample = new URL(`../../protocol/compat/released/documents-${recording}.json`, import.meta.url);
     const { collection, indexes, documents, leases, release, additions } = BSON.EJSON.parse(
       readFileSync(sample, "utf8"),

@@ -5,7 +5,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { parseEnv } from "../../../cli/env-file.ts";
 import { createLocks as createLocksFromSources } from "../../../src/index.ts";
-import * as older from "../../protocol/compat/released/683bebc9.js";
+import * as older from "../../protocol/compat/released/45c962df.js";
 import { rejection } from "../../support/outcome.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { startRedis } from "../../support/servers/redis.ts";

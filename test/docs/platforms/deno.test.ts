@@ -51,7 +51,7 @@ function createImportMapProject(settings: { compilerOptions?: object } = {}): st
 function createNpmProject(): string {
   const folder = createProject();
   saveFiles(folder);
-  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.6.0.tgz" } }');
+  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.7.0.tgz" } }');
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(folder, "node_modules/holdfast", name), { recursive: true });
   }

@@ -8,7 +8,7 @@ import { bundleWorker } from "../../support/cloudflare/bundle.ts";
 import { QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 import type { Report } from "./objects/either-order.ts";
-import recorded from "./released/objects-8.json" with { type: "json" };
+import recorded from "./released/objects-9.json" with { type: "json" };
 
 const RELEASED_OPERATIONS = new Set(["listen/1", ...recorded.map(({ operation }) => operation)]);
 const TODAYS_OPERATIONS = new Set([

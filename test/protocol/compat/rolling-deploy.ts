@@ -113,8 +113,8 @@ export function testRollingDeploy(
       const fail = () => Promise.reject(new Error("no report"));
       await expect(versions.ours.runScheduled(ours, name, { at }, fail)).rejects.toThrow("no report");
 
-      // The release neither records a failure nor reads one.
-      expect(await versions.theirs.runScheduled(theirs, name, { at }, () => {})).toBe(false);
+      const retry = versions.theirs.runScheduled(theirs, name, { at }, () => {});
+      await expect(retry).rejects.toMatchObject({ code: "OPTIONS" });
       expect(await versions.theirs.runScheduled(theirs, name, { at, repeatable: true }, () => {})).toBe(true);
 
       expect(await versions.ours.runScheduled(ours, name, { at }, () => {})).toBe(false);

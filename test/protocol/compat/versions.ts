@@ -8,7 +8,7 @@ import { isOverdue, lastRun, runScheduled, schedule } from "../../../src/cron.ts
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import * as frozenBuild from "./released/683bebc9.js";
+import * as frozenBuild from "./released/45c962df.js";
 
 /** The exports that the tests need from each version. */
 export type Version = typeof frozenBuild;

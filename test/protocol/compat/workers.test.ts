@@ -4,12 +4,12 @@ import { useClientWorkers } from "../../support/cloudflare/client-workers.ts";
 import type { LockRequest } from "../../support/cloudflare/entries/clients.ts";
 import { until } from "../../support/until.ts";
 
-const VERSIONS = ["today", "683bebc9"] as const;
+const VERSIONS = ["today", "45c962df"] as const;
 const open = useClientWorkers(...VERSIONS);
 
 const MIXES = VERSIONS.flatMap((objects) =>
   VERSIONS.flatMap((holder) =>
-    [["today"], ["683bebc9"], VERSIONS].map((workers) => ({
+    [["today"], ["45c962df"], VERSIONS].map((workers) => ({
       objects,
       holder,
       workers,

@@ -7,7 +7,7 @@ import type { Store } from "../../../support/stores/store.ts";
 import { setUp } from "./setup.ts";
 
 export function readsFormat1({ server }: Store<MysqlServer>): void {
-  test.each([1, 2, 3, 4, 5, 6])("the rows of format 1 keep their meaning: recording %i", async (recording) => {
+  test.each([1, 2, 3, 4, 5, 6, 7])("the rows of format 1 keep their meaning: recording %i", async (recording) => {
     const sample = new URL(`../../../protocol/compat/released/mysql-${recording}.json`, import.meta.url);
     const { table, schema, time, rows, leases, release, additions } = JSON.parse(readFileSync(sample, "utf8"));
     const { locks, pool, transport } = setUp(server(), { table, session: `SET timestamp = ${time + 1}` });
