@@ -6,7 +6,9 @@ let locks: Locks | undefined;
 /** Creates the locks on first use, so that a build needs no credentials. */
 export function getLocks(): Locks {
   const prefix = process.env.LOCK_PREFIX;
-  if (!prefix) throw new Error("Set LOCK_PREFIX");
+  if (!prefix?.endsWith(":")) {
+    throw new Error('Set LOCK_PREFIX, ending in ":" (no quotes or newline)');
+  }
 
   locks ??= createLocks(upstash.fromEnv(process.env), {
     prefix,

@@ -243,7 +243,9 @@ describe("with a second database", () => {
       }`;
     const env = { ...cache.variables, LOCKS_URL: own.url.replace("//", `//:${own.token}@`) };
 
-    const cli = startProcess(createNodeProject({ "report.js": job }), builtCli(findSample(PAGE, "LOCKS_URL")), env);
+    const command = builtCli(findSample(PAGE, "LOCKS_URL").replace(/"\${LOCK_PREFIX:\?}" \\\s+/, "lock: "));
+
+    const cli = startProcess(createNodeProject({ "report.js": job }), command, env);
 
     expect(await cli.succeeds()).toContain("false\ntrue\n");
   });

@@ -72,6 +72,11 @@ describe.for(FILES.filter(isForRedis))("$name", ({ code }) => {
   test.for<Variables>([{}, { LOCK_PREFIX: "" }])("refuses to guess with %j", async (variables) => {
     await expect(readOptions(code, variables)).rejects.toThrow("LOCK_PREFIX");
   });
+
+  // As `echo`, a file from Windows and Docker's --env-file leave them. Such a service would exclude no other.
+  test.for(["lock:\n", "lock:\r", '"lock:"'])("refuses the damaged prefix %j", async (LOCK_PREFIX) => {
+    await expect(readOptions(code, { LOCK_PREFIX })).rejects.toThrow("LOCK_PREFIX");
+  });
 });
 
 test.for(FILES.filter((file) => !isForRedis(file)))("$name sets an owner, but no prefix", async ({ code }) => {
