@@ -81,18 +81,18 @@ async function connectNodeRedis({ url }: TcpProxy, servers: Servers): Promise<Co
   return { client, transport, flush: () => client.ping(), close: () => client.destroy() };
 }
 
-function connectRest(call: Call, { port }: TcpProxy, { rest: { token } }: Servers): Connection {
-  const url = `http://127.0.0.1:${port}`;
-  const client = new UpstashRedis({ url, token, retry: { retries: 20, backoff: reconnectSoon } });
+function connectRest({ port }: TcpProxy, { rest: { token } }: Servers): Connection {
+  const client = new UpstashRedis({
+    url: `http://127.0.0.1:${port}`,
+    token,
+    retry: { retries: 20, backoff: reconnectSoon },
+  });
 
-  // Only a port that counts attempts needs the client's retries.
-  const env = { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token };
-  const transport = call.triesFor > 0 ? upstash(client) : upstash.fromEnv(env);
-  return { client, transport, flush: () => client.ping(), close: ignore };
+  return { client, transport: upstash(client), flush: () => client.ping(), close: ignore };
 }
 
 async function connect(call: Call, side: Side, proxy: TcpProxy, servers: Servers): Promise<Connection> {
-  if (call.client === "REST") return connectRest(call, proxy, servers);
+  if (call.client === "REST") return connectRest(proxy, servers);
   if (call.client === "node-redis") return connectNodeRedis(proxy, servers);
   return connectIoredis(proxy, side);
 }

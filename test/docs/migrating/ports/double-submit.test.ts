@@ -1,7 +1,6 @@
 /**
- * Sends each call of table.ts whose port keeps @upstash/redis twice during an outage. The distance between the two
- * submits decides the outcome, so the timers are fake, and `fetch` reaches Redis without Node's HTTP client, which needs
- * real ones.
+ * Sends each REST call of table.ts and its port twice during an outage. The distance between the two submits decides
+ * the outcome, so the timers are fake, and `fetch` reaches Redis without Node's HTTP client, which needs real ones.
  */
 import { randomUUID } from "node:crypto";
 import { Redis as UpstashRedis } from "@upstash/redis";
@@ -91,7 +90,7 @@ function submitThrough(port: Port): Submit {
   return (client, name, work) => port(createLocks(upstash(client), { prefix: "" }), name, work);
 }
 
-const overRest = CALLS.filter((call) => call.client === "REST").filter((call) => call.triesFor > 0);
+const overRest = CALLS.filter((call) => call.client === "REST");
 
 test.for(overRest)("$call and its port run a double submit once", async ({ old, port }) => {
   const once = OUTAGES_MS.map(() => 1);

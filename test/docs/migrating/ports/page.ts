@@ -61,6 +61,7 @@ export function optionsInCell(page: string, part: string): AcquireOptions {
 }
 
 export const SINGLE_ATTEMPT: AcquireOptions = optionsInCell(SET_NX_PAGE, "`wait: 0, maxOutage");
+const SINGLE_ATTEMPT_OVER_REST = optionsInCell(SET_NX_PAGE, "`wait: 0, commandTimeout");
 
 /** The example that contains `part`, without the paragraphs that port another call. */
 function codeOfPort(part: string): string {
@@ -104,6 +105,18 @@ export function portWithOptions(part: string, method: "acquire" | "tryAcquire", 
     const options = { ...(await sampleOptions), maxAttempts: undefined, ...changes };
 
     await using lease = await locks[method](name, options);
+    if (lease) await work();
+  };
+}
+
+/** A single attempt over REST, with the example's `ttl`. */
+export function singleAttemptOverRest(part: string): Port {
+  const sampleOptions = optionsInSample(part);
+
+  return async (locks, name, work) => {
+    const { ttl } = await sampleOptions;
+
+    await using lease = await locks.tryAcquire(name, { ttl, ...SINGLE_ATTEMPT_OVER_REST });
     if (lease) await work();
   };
 }

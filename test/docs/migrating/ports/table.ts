@@ -6,7 +6,15 @@ import type { Redis as UpstashRedis } from "@upstash/redis";
 import type { Redis } from "ioredis";
 import { Mutex } from "redis-semaphore";
 import { createUniversalLock, loadSimpleMutex, Redlock4, Redlock5, SesameRedlock, type Work } from "./libraries.ts";
-import { type Port, portInSample, portWithNull, portWithOptions, portWithoutRenewal, SINGLE_ATTEMPT } from "./page.ts";
+import {
+  type Port,
+  portInSample,
+  portWithNull,
+  portWithOptions,
+  portWithoutRenewal,
+  SINGLE_ATTEMPT,
+  singleAttemptOverRest,
+} from "./page.ts";
 
 /** What the tests expect from an old call, and so from its port. */
 export interface Behavior {
@@ -191,7 +199,7 @@ export const CALLS: Call[] = [
     client: "REST",
     triesFor: 0,
     old: (redis, id, work) => acquireWithUpstash(redis, id, work, { retry: { attempts: 1, delay: 0 } }),
-    port: portWithOptions("new Lock(", "acquire", SINGLE_ATTEMPT),
+    port: singleAttemptOverRest("new Lock("),
   },
   {
     call: "simple-redis-mutex: lock",
@@ -246,6 +254,6 @@ export const CALLS: Call[] = [
       const isAcquired = await redis.set(key, randomUUID(), { nx: true, ex: 1800 });
       if (isAcquired) await workAndRelease(work, () => redis.del(key));
     },
-    port: portInSample("redis.set("),
+    port: singleAttemptOverRest("redis.set("),
   },
 ];
