@@ -251,14 +251,13 @@ async function startApi(firstItem: object): Promise<{ url: string; inputs: strin
   return { url: server.url, inputs };
 }
 
-async function createOpenAiChat(item: object) {
-  const api = await startApi(item);
+async function createChatWith(model: ai.LanguageModel) {
   const locks = createLocks(memory());
   onTestFinished(() => locks.close());
   let history: UIMessage[] = [];
   const route = await loadRoute(sampleBody("chat.ts"), "POST", {
     locks,
-    model: createOpenAI({ baseURL: api.url, apiKey: "local" })("gpt-5"),
+    model,
     streamText: (options: { model: never; messages: never }) => ai.streamText({ ...options, onError() {} }),
     loadChat: async () => history,
     async saveChat(_id: string, messages: UIMessage[]) {
@@ -277,6 +276,12 @@ async function createOpenAiChat(item: object) {
     await reader.cancel();
     return true;
   }
+  return { send, readHistory: () => history };
+}
+
+async function createOpenAiChat(item: object) {
+  const api = await startApi(item);
+  const { send } = await createChatWith(createOpenAI({ baseURL: api.url, apiKey: "local" })("gpt-5"));
   return { api, send };
 }
 
@@ -299,4 +304,20 @@ test.for(Object.keys(FAILURES))("the chat continues after %s", async (failure) =
 
   expect(await send("Try again")).toBe(true);
   expect(api.inputs.at(-1)).toContain("item_1");
+});
+
+test("a reply is saved although its server omits finish_reason", async () => {
+  const chunk = { id: "1", created: 1, model: "local", choices: [{ index: 0, delta: { content: REPLY } }] };
+  const server = await serveHttp(async (_request, _body, response) => {
+    response.writeHead(200, { "content-type": "text/event-stream" });
+    response.end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`);
+  });
+  onTestFinished(() => server.close());
+  const { send, readHistory } = await createChatWith(
+    createOpenAI({ baseURL: server.url, apiKey: "local" }).chat("local"),
+  );
+
+  await send("Hello");
+
+  expect(JSON.stringify(readHistory())).toContain(REPLY);
 });
