@@ -357,7 +357,7 @@ test.for(["pg", "postgres"])(
 test("LOCK_PREFIX does not concern a database", async () => {
   const env = { DATABASE_URL: address(), LOCK_PREFIX: "lock-staging:" };
 
-  expect(await runInSharedProcess([...THERE, "lock", fresh(), "--table", "unprefixed"], env)).toMatchObject({
+  expect(await runInSharedProcess([...THERE, "lock", fresh()], env)).toMatchObject({
     code: 0,
   });
 });
