@@ -74,6 +74,22 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
     expect(await burst(6)).toEqual(Array(6).fill(4));
   });
 
+  test.for<[string, Options]>([
+    ["is in progress", {}],
+    ["has succeeded without storing anything", { keep: 0 }],
+  ])("get the failure that they have waited for, although a later run %s", async ([, laterOptions]) => {
+    const { clock, instances, trigger, work } = setUp(backend, (run) => run === 1);
+    const failing = { fresh: false, onFailure: "fail" } as const;
+    const first = trigger(instances[0], failing);
+    await clock.advance(500);
+    const waiter = trigger(instances[1], { ...failing, fair: false, retry: () => 4000 });
+    await clock.runUntilSettled(first);
+
+    const later = trigger(instances[2], { ...failing, ...laterOptions }, laterOptions.keep === 0 ? () => 2 : work);
+
+    expect(await clock.runUntilSettled(Promise.all([waiter, later]))).toEqual([expect.any(SingleFlightError), 2]);
+  });
+
   test('each run with onFailure: "retry"', async () => {
     const { burst } = setUp(backend, () => true);
 

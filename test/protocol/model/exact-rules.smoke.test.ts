@@ -257,6 +257,21 @@ test.each([
   expect(outcome).toBe("granted");
 });
 
+test("a stored failure outlasts a grant, and only reaches a caller that has not seen it", async () => {
+  const [, ...replies] = await compareExactly(redis, [
+    setKey("result", "5 !"),
+    runScript("flight-acquire", A, TTL, RECORD_TTL, "", "", 0),
+    runScript("flight-acquire", B, TTL, RECORD_TTL, "", 0, 0),
+    runScript("flight-acquire", B, TTL, RECORD_TTL, "", 5, 0),
+  ]);
+
+  expect(replies.map(summarizeEffect)).toMatchObject([
+    { outcome: "granted" },
+    { outcome: "failed", fence: 5 },
+    { outcome: "busy", fence: 5 },
+  ]);
+});
+
 describe("the release of a single-flight call", () => {
   const [FLIGHT, NEXT_FLIGHT] = [tokenOf("f", ":0"), tokenOf("g", ":0")];
   const storeResult = runScript("result-queue-release", FLIGHT, 0, RECORD_TTL, CHANNEL, TTL, "1 =result");

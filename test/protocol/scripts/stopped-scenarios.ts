@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Lease, LockEvent, Locks, LocksOptions } from "../../../src/index.ts";
 import { MAX_LISTED } from "../../../src/protocol/formats.ts";
-import { HOLDERS_PREFIX, RECORD_PREFIX, RESULT_PREFIX } from "../../../src/protocol/keys.ts";
+import { HOLDERS_PREFIX, RECORD_PREFIX } from "../../../src/protocol/keys.ts";
 import { RESERVED } from "../../../src/protocol/token.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -222,15 +222,6 @@ export const SCENARIOS: Record<string, Scenario> = {
     run.server.isOutOfMemory = false;
 
     expect(await singleFlight(run.locks(), "a", KEEP, () => "new")).toBe("new");
-  },
-
-  async "the deletion of a stored failure"(run) {
-    const options = { ...KEEP, onFailure: "fail" } as const;
-    const readStored = () => run.redis.get(`${RESULT_PREFIX}${run.prefix}a`);
-    await outcome(singleFlight(run.locks(), "a", options, () => Promise.reject(new Error("failed"))));
-
-    expect(await singleFlight(run.locks(), "a", options, readStored), "the stored failure").toBeNull();
-    await run.expectFree(0);
   },
 
   async "a request that arrives after its cleanup"(run) {
