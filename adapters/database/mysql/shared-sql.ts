@@ -12,15 +12,17 @@ const LOCK_OR_FAIL = "FOR UPDATE NOWAIT";
 const UPDATE_WITH_JOIN = "/*M! SET STATEMENT sql_safe_updates = 0 FOR */ UPDATE";
 
 /** The server keeps the rows locked until it has sent them, so they must fit in the socket's buffer of a paused client. */
-const SMALL_STATE = `IF(length(state) > 1000, '${OMITTED_STATE}', state)`;
+const MAX_STATE_BYTES_PER_READ = 48_000;
 
 const unionOf = (rows: string[]): string => `(SELECT ${rows.join(" UNION ALL SELECT ")})`;
 
 export function buildSharedRead(table: string, keys: string[]): Statement {
   const wanted = unionOf(keys.map((_, place) => `${place} AS place, ${ID_FROM_KEY} AS wanted_id`));
+  const maxStateBytes = Math.floor(MAX_STATE_BYTES_PER_READ / keys.length);
+  const smallState = `IF(length(state) > ${maxStateBytes}, '${OMITTED_STATE}', state)`;
   // ProxySQL's usual rules send a statement that starts with SELECT to a replica, unless it ends in FOR UPDATE.
   const select = selectWithTimeout(`WITH wanted AS ${wanted} `);
-  const text = `${select} ${listRowColumns(SMALL_STATE)}, place, ${READ_ONLY_COLUMNS}
+  const text = `${select} ${listRowColumns(smallState)}, place, ${READ_ONLY_COLUMNS}
 FROM wanted LEFT JOIN ${table} ${BY_ID} ON id = wanted_id ${NO_LIMIT} ${LOCK_OR_FAIL}`;
   return [text, keys];
 }

@@ -7,6 +7,7 @@ import { createConnection, createPool, type PoolOptions } from "../../../support
 import type { MysqlServer } from "../../../support/servers/mysql.ts";
 import { testLostResponse, testSharedReads } from "../../../support/stores/shared-reads.ts";
 import {
+  namesOf,
   openWithTable,
   prepareWrites,
   readValues,
@@ -107,15 +108,21 @@ export function sharesStatements(mysql: Store<MysqlServer>): void {
     expect(await store.writeTogether?.(await prepareWrites(store, "new", locks))).toHaveLength(locks.length);
   });
 
-  test("a shared read leaves a large state to its own step", async () => {
-    const store = await openWithTable(createTable(HOSTILE));
-    await writeEach(store, "small", ["a"]);
-    await writeEach(store, "large".repeat(200), ["b"]);
+  test.for([
+    { count: 3, fits: 15_900, exceeds: 16_000 },
+    { count: 47, fits: 950, exceeds: 1030 },
+  ])(
+    "a shared read of $count rows leaves a state above its share to its own step",
+    async ({ count, fits, exceeds }) => {
+      const store = await openWithTable(createTable(HOSTILE));
+      await writeEach(store, "x".repeat(fits), ["a"]);
+      await writeEach(store, "x".repeat(exceeds), ["b"]);
 
-    const rows = await store.readTogether?.(["a", "b", "c"]);
+      const rows = await store.readTogether?.(["a", "b", ...namesOf(count - 2)]);
 
-    expect(rows?.map((row) => row && Object.keys(row.state))).toEqual([[""], undefined, []]);
-  });
+      expect(rows?.slice(0, 3).map((row) => row && Object.keys(row.state))).toEqual([[""], undefined, []]);
+    },
+  );
 
   test("a shared read fails on a replica, even for an administrator", async () => {
     const store = await openWithTable(createTable());
