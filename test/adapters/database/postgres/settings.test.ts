@@ -1,6 +1,7 @@
 // The locks and the guard on servers that are not configured the default way.
 import { Pool } from "pg";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { createPostgresDialect } from "../../../../adapters/database/postgres/dialect.ts";
 import { database } from "../../../../adapters/database.ts";
 import type { AcquireOptions } from "../../../../src/index.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
@@ -79,6 +80,17 @@ test("the guard scans no table, however small, and leaves the planner's settings
     FROM pg_stat_xact_user_tables WHERE relname = 'locks'`;
   const { rows } = await store.transaction(db, lease, (tx) => tx.query(text), { isolation: "serializable" });
   expect(rows).toEqual([{ seq_scan: 0, setting: "on" }]);
+});
+
+test("a sweep does not scan a table that has never been analyzed", async () => {
+  const { schema, sweepSql } = createPostgresDialect("holdfast.unanalyzed");
+  await pool.query(schema);
+  await pool.query(`INSERT INTO holdfast.unanalyzed
+    SELECT 'lock:' || n, 1, 0, 0, 0, 4102444800000 + n, '{}' FROM generate_series(1, 50000) AS n`);
+
+  const { rows } = await pool.query(`EXPLAIN (FORMAT JSON) ${sweepSql}`);
+
+  expect(JSON.stringify(rows)).not.toContain("Seq Scan");
 });
 
 const SERIALIZABLE = "-c default_transaction_isolation=serializable";
