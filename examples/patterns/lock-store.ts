@@ -1,6 +1,6 @@
 import { isLockError, type Locks } from "holdfast";
 
-/** Nothing renews these locks, and `ms` can be at most 24 hours. */
+/** Nothing renews these locks, and `ms` can be at most 30 days. */
 export interface LockStore {
   /** Resolves to the lock's token, or to `null` if someone else holds it. */
   acquire(name: string, ms: number): Promise<string | null>;

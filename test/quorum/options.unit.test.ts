@@ -73,7 +73,7 @@ describe("unsupported options are rejected with the reason, before anything is s
   test("the TTL is not limited if maxTtl is unset or 0", async () => {
     for (const over of [{}, { maxTtl: 0 }]) {
       const all = virtualQuorum({ over });
-      await (await all.locks.acquire("x", { ttl: "24h" })).release();
+      await (await all.locks.acquire("x", { ttl: "30d" })).release();
     }
   });
 });

@@ -99,6 +99,7 @@ describe("the signal", () => {
     { ttl: 1000, abortsAfter: 963 },
     { ttl: 30_000, abortsAfter: 29_673 },
     { ttl: 86_400_000, abortsAfter: 85_535_973 },
+    { ttl: 2_592_000_000, abortsAfter: 2_566_079_973 },
   ])("with a TTL of $ttl ms", ({ ttl, abortsAfter }) => {
     test("aborts once, just before the deadline", async () => {
       const { clock, locks } = virtualLocks();

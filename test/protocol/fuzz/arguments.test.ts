@@ -130,9 +130,10 @@ test("arbitrary options are accepted or rejected cleanly, with no other error, r
     for (const { pttl } of world.store.entries()) {
       expect(Number.isInteger(pttl) && pttl > 0, `a key that lives for ${pttl} ms`).toBe(true);
     }
-    await world.clock.advance(3 * DAY);
+    const mayRenewForever = "maxHold" in given || "renew" in given;
+    await world.clock.advance(mayRenewForever ? 3 * DAY : 31 * DAY);
     const left = world.store.entries().filter(({ key }) => !key.startsWith("fence."));
-    if (!("maxHold" in given) && !("renew" in given)) expect(left).toEqual([]);
+    if (!mayRenewForever) expect(left).toEqual([]);
   });
 });
 

@@ -4,6 +4,8 @@ import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, releaseInTime } from "./pace.ts";
 import { createTap } from "./tap.ts";
 
+const DAY = 86_400_000;
+
 /** Mutual exclusion, expiry and extension. */
 export function testBasics(scenario: Scenario, timed: TimedScenario): void {
   scenario("the backend and the lease both report the lock's TTL", async ({ locks, otherLocks }) => {
@@ -111,5 +113,22 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     atLeast(await lease.extend("1s"), first + 40_000, "what a shorter extend() resolves to");
     atLeast((await otherLocks.query("a")).remaining, 35_000, "milliseconds left after a shorter extend()");
     atMost((await otherLocks.query("a")).remaining, 60_000, "milliseconds left");
+  });
+
+  scenario("a lock can last 30 days, whose milliseconds exceed 31 bits", async (fixture) => {
+    const { locks, otherLocks, isQuorum, assertTaken, assertFree } = fixture;
+
+    for (const terms of isQuorum ? [{}] : [{}, { limit: 1, weight: 1 }]) {
+      const reserved = await locks.acquire("a", { ...terms, ttl: "26d" });
+      atLeast((await otherLocks.query("a")).remaining, 25 * DAY, "milliseconds left");
+      await assertTaken("a", "during the reservation");
+
+      const restored = otherLocks.restore(reserved.handOver());
+      await restored.extend("30d");
+      atLeast((await locks.query("a")).remaining, 29 * DAY, "milliseconds left after extend()");
+
+      equal(await restored.release(), true, "release()");
+      await assertFree("a", "after the release");
+    }
   });
 }
