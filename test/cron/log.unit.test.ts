@@ -102,6 +102,7 @@ test.for([
   "Command failed with exit code 2: mysqldump -ps3cret app",
   "Command timed out after 5000 milliseconds: mysqldump -ps3cret app",
   "Failed query: insert into sessions values ($1, $2)\nparams: 7,\ns3cret",
+  'cannot sync: "Failed query: select $1\\nparams: s3cret"',
   `Unexpected token 'k', "key=s3cret" is not valid JSON`,
   "The argument 'path' must be a string without null bytes. Received 's3cret'",
   "Invalid URL: 'sk_s3cret'",
@@ -172,4 +173,68 @@ test("a long message does not crowd out its cause, and a cycle ends", async () =
 
 test.for([Object.create(null), {}, undefined, Symbol("no")])("throwing %o still logs a line", async (thrown) => {
   expect(await logOf(thrown)).toMatch(/failed: \w/);
+});
+
+test.for(["400 Invalid value: 'weekly'", "invalid value: weekly", "Missing params: shopId"])(
+  "an ordinary reason stays: %j",
+  async (message) => {
+    expect(await logOf(new Error(message))).toContain(message);
+  },
+);
+
+test("a long message keeps its start and its end, but not a secret that began in between", async () => {
+  const message = `backup: ${"copied ".repeat(500)}to https://files.test/${"s3cret".repeat(100)} with no space left`;
+
+  expect(await logOf(new Error(message))).toMatch(/backup: copied .* … .*files.test\/… with no space left/);
+});
+
+test("a line of the message is not taken for the frame", async () => {
+  const line = await logOf(new Error("no database\n  at postgres://app:s3cret@db:5432:1"));
+
+  expect(line).not.toContain("s3cret");
+  expect(line).toContain("log.unit.test.ts");
+});
+
+const ROW = `{
+  data: {
+    token: "s3cret",
+    lastError: "Invalid \`a()\` invocation:\\n\\nERR, command was: x",
++   shopName: String
+  }
+}`;
+const HEADING = "\nInvalid `prisma.login.create()` invocation";
+const SOURCE = " in\n/app/save.ts:9:3\n\n  7 }\n  8 \n→ 9 await prisma.login.create(";
+const REASON = "Argument `shopName` is missing.";
+const paint = (text: string) => `\u001b[31m${text}\u001b[39m`;
+
+test.for([
+  { form: "no source lines", message: `${HEADING}:\n\n${ROW}\n\n${REASON}` },
+  { form: "source lines", message: `${HEADING}${SOURCE}${ROW})\n\n${REASON}` },
+  { form: "colors", message: `${HEADING}${SOURCE}${ROW})\n\n${REASON}`.split("\n").map(paint).join("\n") },
+  { form: "the job's prefix", message: `Could not save: ${HEADING}:\n\n${ROW}\n\n${REASON}` },
+])("the row is cut from Prisma's validation error with $form", async ({ message }) => {
+  const line = await logOf(wrap(new Error(message)));
+
+  expect(line).toContain(`prisma.login.create()\` invocation: … ${REASON}`);
+  expect(line).not.toContain("s3cret");
+});
+
+test("Prisma's other errors keep all of their reason", async () => {
+  const message = `${HEADING}${SOURCE}\nCan't reach database server\n\nPlease make sure that it is running.`;
+
+  expect(await logOf(new Error(message))).toContain("Can't reach database server Please make sure");
+});
+
+// With quadratic work, these would not end.
+test.for([`${HEADING}:\n`, "Failed query: ", "Header "])("a message that repeats %j is logged", async (text) => {
+  expect(await logOf(new Error(`${text.repeat(100_000)}no more`))).toContain("no more");
+});
+
+test("the secrets are cut from a row and a query of many megabytes", async () => {
+  const filler = "x, ".repeat(4_000_000);
+  const query = new Error(`Failed query: ${filler}\nparams: s3cret`);
+
+  const line = await logOf(new Error(`${HEADING}:\n\n{\n${filler}"s3cret"\n}\n\n${REASON}`, { cause: query }));
+
+  expect(line).not.toContain("s3cret");
 });
