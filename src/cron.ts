@@ -7,26 +7,27 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Locks } from "./api/locks.ts";
 import { internalsOf } from "./core/context.ts";
 import { isWorkerd } from "./core/workerd.ts";
+import { isPastGrace, listRecentRuns } from "./cron/health.ts";
 import { createJob } from "./cron/job.ts";
-import { fetchHistory } from "./cron/last-run.ts";
+import { fetchHistory, fetchJobState, findJobLock } from "./cron/job-state.ts";
 import { ScheduleLoop } from "./cron/loop.ts";
 import { occasionAt, occasionByCron } from "./cron/occasion.ts";
 import { readLoopOptions, readOverdueOptions, readTriggerOptions } from "./cron/options.ts";
-import { hasFinishedSince } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
 import { takeName } from "./cron/taken-names.ts";
-import { clamp, HOUR, lengthOf, MAX_AGE, MINUTE } from "./cron/time.ts";
-import type { OverdueOptions, ScheduledLease, ScheduledOptions, ScheduleOptions } from "./cron/types.ts";
+import type { OverdueOptions, RecentRun, ScheduledLease, ScheduledOptions, ScheduleOptions } from "./cron/types.ts";
 
 export { lastRun } from "./cron/last-run.ts";
 export type * from "./cron/types.ts";
 
 /**
  * Runs a job on one instance whenever `cron` is due, until `close()` is called or the signal aborts. Its timer keeps the
- * process alive. The job runs under the lock `name`, so it never overlaps another run, or a `request` with that name.
+ * process alive. The job runs under the lock `name`, so it never overlaps another run, or a `request` with that name,
+ * which does not count as a run.
  *
  * A run waits for the lock and through outages until the next one is due, which then replaces it. If the history
  * shows that the latest due time was missed, a new process makes up for it within `wait`, and otherwise tells `onError`.
+ * That excludes a new job's first run, and an edited job's runs until its old schedule would have been due.
  * For several expressions, call this with the same name and function for each.
  *
  * The last 20 runs are stored as the lock's single-flight result, until 35 days after the next due time. `deleteResult`
@@ -120,9 +121,11 @@ export async function runScheduled(
 }
 
 /**
- * Checks whether a job has failed or was missed. It takes the latest due time that is at least `grace` old, and resolves
- * to `true` unless a run for that time or a later one has finished. A new or moved job can therefore be overdue until it
- * runs. A due time that is over 32 days old gives `false`, because its run may no longer be on record.
+ * Checks whether a job is overdue, which it is from when a run fails or is late, until a run finishes.
+ *
+ * It takes the latest due time that is at least `grace` old, and resolves to `true` unless a run for that time or a later
+ * one has finished. A new or moved job can therefore be overdue until it runs. A due time that is over 32 days old gives
+ * `false`, because its run may no longer be on record.
  *
  * @param locks An instance from `createLocks`.
  * @param name The name that was passed to `schedule` or `runScheduled`.
@@ -137,16 +140,32 @@ export async function runScheduled(
  * ```
  */
 export async function isOverdue(locks: Locks, name: string, options: OverdueOptions): Promise<boolean> {
-  const now = internalsOf(locks, "isOverdue").context.clock.now();
-  const { expression, grace } = readOverdueOptions(options, now);
-  const defaultGrace = clamp(lengthOf(expression.periodAt(now)) / 2, 5 * MINUTE, HOUR);
-  const isShortened = grace === undefined && defaultGrace < HOUR;
-  // In the other order, a run could finish between the two requests.
-  const isHeld = isShortened && (await locks.query(name)).held;
-  const history = await fetchHistory(locks, "isOverdue", name);
+  const lock = findJobLock(locks, "isOverdue", name);
+  const now = lock.context.clock.now();
+  const settings = readOverdueOptions(options, now);
+  const state = settings.grace === undefined ? await fetchJobState(lock) : { history: await fetchHistory(lock) };
+  return isPastGrace(state, settings, now);
+}
 
-  // A job that takes longer than its interval leaves the lock free until the next trigger or poll.
-  const isBusy = isHeld || history.runs.some(({ finishedAt = -Infinity }) => finishedAt > now - defaultGrace);
-  const dueAt = expression.periodAt(now - (grace ?? (isBusy ? HOUR : defaultGrace))).start;
-  return dueAt >= now - MAX_AGE && !hasFinishedSince(history, dueAt, now);
+/**
+ * Returns up to 20 of a job's runs and due times without a run, the latest first. Such a due time appears after half the
+ * interval (from five minutes to an hour), or after `grace` if that is shorter.
+ *
+ * @param locks An instance from `createLocks`.
+ * @param name The name that was passed to `schedule` or `runScheduled`.
+ * @param options The job's schedule.
+ * @throws {LockBackendError} if the backend did not respond or rejected the command.
+ * @throws {LockOptionsError} if the name or an option is invalid, or `singleFlight` has stored a result under this name.
+ * @example
+ * ```ts
+ * import { recentRuns } from "holdfast/cron";
+ *
+ * console.table(await recentRuns(locks, "report", { cron: "0 8 * * *" }));
+ * ```
+ */
+export async function recentRuns(locks: Locks, name: string, options: OverdueOptions): Promise<RecentRun[]> {
+  const lock = findJobLock(locks, "recentRuns", name);
+  const now = lock.context.clock.now();
+  const settings = readOverdueOptions(options, now);
+  return listRecentRuns(await fetchJobState(lock), settings, now);
 }

@@ -1,12 +1,7 @@
 import type { Locks } from "../api/locks.ts";
-import type { LockTarget } from "../backend/store.ts";
-import { type Context, internalsOf } from "../core/context.ts";
-import { retryBriefly } from "../core/send/retry.ts";
-import type { History } from "../protocol/history.ts";
-import { openResultStore } from "../single-flight/open-result-store.ts";
-import { NewerHistory } from "./history-flight.ts";
-import { FIXED_OPTIONS } from "./job.ts";
-import { findLastStart, NO_RUNS, readHistory } from "./runs.ts";
+import type { History, Run } from "../protocol/history.ts";
+import { fetchHistory, findJobLock } from "./job-state.ts";
+import { findLastStart, NO_RUNS } from "./runs.ts";
 import { toDate } from "./time.ts";
 import type { LastRun } from "./types.ts";
 
@@ -27,10 +22,12 @@ import type { LastRun } from "./types.ts";
  * ```
  */
 export async function lastRun(locks: Locks, name: string): Promise<LastRun | undefined> {
-  const history = await fetchHistory(locks, "lastRun", name);
+  const history = await fetchHistory(findJobLock(locks, "lastRun", name));
   const run = history.runs.at(-1);
-  if (!run) return undefined;
+  return run && describeRun(history, run);
+}
 
+export function describeRun(history: History, run: Run): LastRun {
   const { owner, failedAt } = run === findLastStart(history) ? history : NO_RUNS;
   return {
     at: toDate(run.scheduledAt),
@@ -39,18 +36,4 @@ export async function lastRun(locks: Locks, name: string): Promise<LastRun | und
     failedAt: failedAt === undefined ? undefined : toDate(failedAt),
     owner,
   };
-}
-
-export async function fetchHistory(locks: Locks, caller: string, name: string): Promise<History> {
-  const { context, settingsFor, keysFor } = internalsOf(locks, caller);
-  return fetchHistoryOf(context, { keys: keysFor(name), settings: settingsFor(FIXED_OPTIONS, { heldBy: "callback" }) });
-}
-
-export async function fetchHistoryOf(context: Context, target: LockTarget): Promise<History> {
-  const { name } = target.keys;
-  const results = openResultStore(context, new NewerHistory());
-  const stored = await retryBriefly(context, target.settings, name, "read the last run of", (send) =>
-    results.read(target, send),
-  );
-  return readHistory(name, stored?.result);
 }

@@ -25,6 +25,11 @@ export interface LoopSettings extends JobSettings {
   readonly onError: ((error: unknown) => unknown) | undefined;
 }
 
+export interface OverdueSettings {
+  readonly expression: Expression;
+  readonly grace: number | undefined;
+}
+
 export function readTriggerOptions(options: unknown, now: number): TriggerSettings {
   const { at, cron, timeZone, ...others } = readOptions("runScheduled", options, ["at", ...JOB_OPTIONS, "waitUntil"]);
   if ((at === undefined) === (cron === undefined)) {
@@ -48,7 +53,7 @@ export function readLoopOptions(options: unknown, now: number): LoopSettings {
   return { expression, onError: onError as LoopSettings["onError"], ...readJobOptions(others) };
 }
 
-export function readOverdueOptions(options: unknown, now: number): { expression: Expression; grace?: number } {
+export function readOverdueOptions(options: unknown, now: number): OverdueSettings {
   const known = [...JOB_OPTIONS, "onError", "grace"];
   const { grace, ...others } = readObject(options, "options", known) as { grace?: unknown };
   rejectIfSeconds("grace", grace);

@@ -1,10 +1,11 @@
 // What a job's history says about a call, and how a run changes it. Times and durations are in milliseconds.
 import { LockOptionsError, LockTimeoutError } from "../api/errors.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
+import type { Expression } from "./expression.ts";
 import type { Occasion } from "./occasion.ts";
 import { duplicateWindowOf, formatTime, HOUR, isWithin, lengthOf, MAX_LEAD, type Period, SECOND } from "./time.ts";
 
-const MAX_RUNS = 20;
+export const MAX_RUNS = 20;
 
 /** `schedule` leaves this long between the first two starts of a run, and triples it for each further one. */
 const FIRST_PAUSE = 10 * SECOND;
@@ -104,7 +105,7 @@ function isSuperseded(history: History, { occasion: { period }, now }: Call): bo
 }
 
 /** Leaves out what a clock that was ahead has recorded. */
-function pastRunsOf({ runs }: History, now: number): Run[] {
+export function pastRunsOf({ runs }: History, now: number): Run[] {
   return runs.filter(({ scheduledAt }) => scheduledAt <= now + MAX_LEAD);
 }
 
@@ -126,8 +127,12 @@ function wasDue(history: History, { occasion: { time, schedule }, now }: Call): 
   if (!schedule?.isNew) return true;
   if (history.next !== undefined) return time >= history.next;
 
-  const lastTime = pastRunsOf(history, now).at(-1)?.scheduledAt;
-  return lastTime !== undefined && schedule.expression.periodAt(lastTime).start === lastTime;
+  // The last run alone may be one by hand.
+  return pastRunsOf(history, now).some((run) => matchesExpression(run, schedule.expression));
+}
+
+export function matchesExpression({ scheduledAt }: Run, expression: Expression): boolean {
+  return expression.periodAt(scheduledAt).start === scheduledAt;
 }
 
 function missedRunError({ name, occasion: { time }, now }: Call): LockTimeoutError {
@@ -160,20 +165,30 @@ export function findLastStart({ runs }: History): Run | undefined {
   return runs.toSorted((a, b) => b.fence - a.fence)[0];
 }
 
+/** Returns the last start, unless its end is on record. */
+export function findOpenRun(history: History): Run | undefined {
+  const run = findLastStart(history);
+  return (run?.finishedAt ?? history.failedAt) === undefined ? run : undefined;
+}
+
 /** Returns the last start, unless it has ended or is so old that it must be hung. */
 export function findRunInProgress(history: History, now: number, maxHold: number): Run | undefined {
-  const run = findLastStart(history);
-  if (!run || (run.finishedAt ?? history.failedAt) !== undefined) return undefined;
+  const run = findOpenRun(history);
+  if (!run) return undefined;
 
   const isRecent = run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
   return isRecent ? run : undefined;
 }
 
-/** Whether a run for this time or a later one has finished. */
-export function hasFinishedSince(history: History, time: number, now: number): boolean {
-  return pastRunsOf(history, now).some(
-    ({ scheduledAt, finishedAt }) => scheduledAt >= time && finishedAt !== undefined,
-  );
+/**
+ * A repair by hand is `repeatable` even if its job is not, and recording that would lengthen the grace of the failure, and
+ * so end its alert. A repair may also be a new run, but an hour later, every default grace has ended.
+ */
+export function mayBeRepair(history: History, { repeats }: Plan, now: number): boolean {
+  if (repeats > 0) return true;
+
+  const latest = pastRunsOf(history, now).at(-1);
+  return !!latest && latest.finishedAt === undefined && now - latest.scheduledAt < HOUR;
 }
 
 /** Adds a run, or replaces the one with the same scheduled time. */

@@ -21,10 +21,12 @@ import { openResultStore } from "../single-flight/open-result-store.ts";
 import { type ResultStore, reportRefusal } from "../single-flight/result-store.ts";
 import { AnyResult, NewerHistory } from "./history-flight.ts";
 import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
+import { confirmSlowRun } from "./job-state.ts";
 import type { Occasion } from "./occasion.ts";
 import {
   correctOccasion,
   findRunInProgress,
+  mayBeRepair,
   NO_RUNS,
   type Plan,
   pauseAfter,
@@ -32,7 +34,6 @@ import {
   readHistory,
   withRun,
 } from "./runs.ts";
-import { confirmSlowRun } from "./slow-run.ts";
 import { StopGuard } from "./stop-guard.ts";
 import { findOtherExpressions } from "./taken-names.ts";
 import { isWithin, NEVER, toDate } from "./time.ts";
@@ -45,7 +46,7 @@ const HISTORY_TTL = 35 * DAY;
 const PROMPT_RETRIES = 2;
 
 /** What a call records, besides the earlier runs. */
-interface Start extends Pick<History, "next" | "repeats" | "failedAt"> {
+interface Start extends Pick<History, "next" | "repeatable" | "repeats" | "failedAt"> {
   readonly run: Run;
 }
 
@@ -292,16 +293,19 @@ export class ScheduledRun {
 
   #createStart(fence: number): Start {
     const { scheduledAt, repeats } = this.#plan;
-    return { run: { scheduledAt, fence, startedAt: this.#now() }, next: this.#findNextDueTime(), repeats };
+    const run = { scheduledAt, fence, startedAt: this.#now() };
+    const { repeatable } = mayBeRepair(this.#history, this.#plan, run.startedAt) ? this.#history : this.#occasion;
+    return { run, next: this.#findNextDueTime(), repeatable, repeats };
   }
 
   /** This looks for the job's other expressions at the last moment, because they may be scheduled after this one. */
   #findNextDueTime(): number | undefined {
     const { period } = this.#occasion;
-    if (!period) return undefined;
+    const { next = -Infinity } = this.#history;
+    // A run by hand leaves the schedule alone.
+    if (!period) return next > this.#plan.scheduledAt ? next : undefined;
 
     // An expression that is new has not missed its past due times.
-    const { next = -Infinity } = this.#history;
     const since = Math.max(this.#plan.scheduledAt, Math.min(this.#now(), next - 1));
     return Math.min(period.end, ...findOtherExpressions(this.#job).map((other) => other.periodAt(since).end));
   }
@@ -326,7 +330,9 @@ export class ScheduledRun {
     const fence = hold.first.fence as number;
     const start = this.#starts.get(fence) as Start;
     const now = this.#now();
-    const end = hasFailed ? { ...start, failedAt: now } : { run: { ...start.run, finishedAt: now }, next: start.next };
+    const end = hasFailed
+      ? { ...start, failedAt: now }
+      : { ...start, run: { ...start.run, finishedAt: now }, repeats: 0 };
     const result: ResultToStore = {
       ...this.#toResult(fence, this.#encodeHistoryWith(end), start),
       refused: (failure) => reportRefusal(this.#context, hold.first, failure),

@@ -12,6 +12,8 @@ export const MAX_AGE: number = 32 * DAY;
 /** A time that is further ahead comes from a wrong clock. */
 export const MAX_LEAD: number = MINUTE;
 
+export const MIN_MARGIN: number = 5 * MINUTE;
+
 /** From one due time up to the next, which is not part of it. */
 export interface Period {
   readonly start: number;
@@ -37,8 +39,11 @@ export function duplicateWindowOf(period: Period): number {
   return clamp(lengthOf(period) / 4, MINUTE, 61 * MINUTE);
 }
 
+/** How late a run may start before it counts as missed. */
+export const marginOf = (period: Period): number => clamp(lengthOf(period) / 2, MIN_MARGIN, HOUR);
+
 export const toDate = (time: number | string): Date => new Date(time);
 
 export const formatTime = (time: number): string => toDate(time).toISOString();
 
-export const clamp = (value: number, min: number, max: number): number => Math.min(Math.max(value, min), max);
+const clamp = (value: number, min: number, max: number): number => Math.min(Math.max(value, min), max);

@@ -77,11 +77,11 @@ export interface ScheduleOptions extends CronOption, Omit<JobOptions, "wait" | "
   onError?: ((error: unknown) => unknown) | undefined;
 }
 
-/** The options of `isOverdue`. It accepts those of `schedule`, of which only `cron` and `timeZone` apply. */
+/** The options of `isOverdue` and `recentRuns`. They accept those of `schedule`, of which only `cron` and `timeZone` apply. */
 export interface OverdueOptions extends ScheduleOptions {
   /**
-   * How long after its due time a run must have finished, from 0 to 31 days.
-   * @default half the interval, from "5m" to "1h". It is "1h" while the job's lock is held, or if a run has just finished
+   * How long after its due time a run must have finished, from 0 to 31 days. Pass it to tolerate failures.
+   * @default "1h", but "5m" once the run has failed. If it has not started within half the interval (from "5m" to "1h"), or has failed but is `repeatable`, that margin
    */
   grace?: Duration | undefined;
 }
@@ -98,4 +98,12 @@ export interface LastRun {
   readonly failedAt: Date | undefined;
   /** The `owner` option of the call that ran it. `undefined` if a run for an earlier time has started since. */
   readonly owner: string | undefined;
+}
+
+/** A run of a scheduled job, or a due time without one, which only has `at` and `state`. Only the last start has an `owner` or `failedAt`. */
+export interface RecentRun extends Partial<LastRun> {
+  /** The time for which it was scheduled. */
+  readonly at: Date;
+  /** `failed` includes a crash. A due time is only `missed` if an earlier run matches `cron`, and otherwise `unknown`. */
+  readonly state: "running" | "finished" | "failed" | "missed" | "unknown";
 }

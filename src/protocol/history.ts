@@ -1,10 +1,10 @@
 // The history of a scheduled job, which is the text of its lock's single-flight result:
 //
-//   {"cron":1,"owner":"web","next":<due>,"repeats":1,"failedAt":<failed>,
+//   {"cron":1,"owner":"web","next":<due>,"repeatable":true,"repeats":1,"failedAt":<failed>,
 //    "runs":[[<scheduled>,<fencing token>,<started>,<finished>],…]}
 //
-// Times are in milliseconds since 1970. A run lacks the last one until it has finished. The optional members
-// describe the run with the largest fencing token. A reader ignores others, such as the `resumes` of 0.4.0.
+// Times are in milliseconds since 1970. A run lacks the last one until it has finished. `owner`, `repeats` and
+// `failedAt` describe the run with the largest fencing token. A reader ignores other members, such as the `resumes` of 0.4.0.
 
 /** Tells a history from other results without parsing them. */
 export const isHistory = (text: string): boolean => /^\{"cron":1,.*?"runs":\[\[\d+,\d+,\d[\d,[\]]*\]\}$/s.test(text);
@@ -21,9 +21,11 @@ export interface Run {
 
 export interface History {
   readonly owner?: string | undefined;
-  /** When the job is due after that run, by the schedule that has started it. */
+  /** When the job is next due, by the schedule that has last started it. */
   readonly next?: number | undefined;
-  /** How often that run had started before. */
+  /** Whether the job's failed runs start again by themselves. */
+  readonly repeatable?: boolean | undefined;
+  /** How often the last start's run had started before. */
   readonly repeats?: number | undefined;
   /** When that start ended without finishing. A crash records nothing. */
   readonly failedAt?: number | undefined;
@@ -33,25 +35,31 @@ export interface History {
 
 type StoredRun = [scheduledAt: number, fence: number, startedAt: number, finishedAt?: number];
 
-export function encodeHistory({ owner, next, repeats, failedAt, runs }: History): string {
+export function encodeHistory({ owner, next, repeatable, repeats, failedAt, runs }: History): string {
   const stored = runs.map(({ scheduledAt, fence, startedAt, finishedAt }): StoredRun => {
     return finishedAt === undefined ? [scheduledAt, fence, startedAt] : [scheduledAt, fence, startedAt, finishedAt];
   });
-  const lastStart = { owner: owner || undefined, next, repeats: repeats || undefined, failedAt };
-  return JSON.stringify({ cron: 1, ...lastStart, runs: stored });
+  const members = {
+    owner: owner || undefined,
+    next,
+    repeatable: repeatable || undefined,
+    repeats: repeats || undefined,
+  };
+  return JSON.stringify({ cron: 1, ...members, failedAt, runs: stored });
 }
 
 /** Returns `undefined` for any other result. */
 export function decodeHistory(text: string): History | undefined {
   if (!isHistory(text)) return undefined;
 
-  const { owner, next, repeats, failedAt, runs } = parseOrIgnore(text);
+  const { owner, next, repeatable, repeats, failedAt, runs } = parseOrIgnore(text);
   if (owner !== undefined && typeof owner !== "string") return undefined;
   if (!isOptionalNumber(next) || !isOptionalNumber(repeats) || !isOptionalNumber(failedAt)) return undefined;
   if (!Array.isArray(runs) || !runs.every(isStoredRun)) return undefined;
   return {
     owner,
     next,
+    repeatable: repeatable === true,
     repeats,
     failedAt,
     runs: runs.map(([scheduledAt, fence, startedAt, finishedAt]) => ({ scheduledAt, fence, startedAt, finishedAt })),

@@ -1,11 +1,14 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { isOverdue, runScheduled } from "../../src/cron.ts";
 import { failsWith } from "../support/outcome.ts";
 import { sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
+import { setTreatments, virtualQuorum } from "../support/virtual/quorum.ts";
+import { BLACK_HOLE } from "../support/virtual/wire.ts";
 import { Fleet } from "./fleet.ts";
-import { DAY, fail, HOUR, MINUTE } from "./support.ts";
+import { DAY, fail, HOUR, type Job, MINUTE, MONDAY, startClockAt } from "./support.ts";
 
+const HOURLY = { cron: "0 * * * *" };
 const WEEKDAYS = { cron: "0 9 * * MON-FRI" };
 
 function setUp(schedule: { cron: string; timeZone?: string } = WEEKDAYS) {
@@ -24,45 +27,158 @@ test("a job is never overdue in a healthy week", async () => {
   for (let ms = 9 * HOUR; ms < 8 * DAY; ms += 55 * MINUTE) expect(await isOverdueAt(ms)).toBe(false);
 });
 
-test("a failed run is overdue after the grace, until a later one has finished", async () => {
+test("a failed run is overdue after five minutes, until a later one has finished", async () => {
   const { fleet, isOverdueAt } = setUp();
-  fleet.add(() => fleet.starts.length === 2 && fail());
+  fleet.add(() => (fleet.starts.length === 2 ? fail() : sleep(fleet.clock, 10 * MINUTE)));
+  const endsAt = DAY + 9 * HOUR + 5 * MINUTE;
 
-  expect(await isOverdueAt(DAY + 9 * HOUR + 5 * MINUTE, "5m")).toBe(true);
-  expect([await isOverdueAt(DAY + 10 * HOUR - 1), await isOverdueAt(DAY + 10 * HOUR)]).toEqual([false, true]);
-  expect(await isOverdueAt(2 * DAY + 9 * HOUR + MINUTE)).toBe(false);
+  expect([await isOverdueAt(endsAt - 1), await isOverdueAt(endsAt)]).toEqual([false, true]);
+  expect([await isOverdueAt(endsAt + DAY), await isOverdueAt(endsAt + DAY + 6 * MINUTE)]).toEqual([true, false]);
+});
+
+describe.for([
+  { cron: "0 * * * *", dueAt: 120, margin: 30 },
+  { cron: "*/8 * * * *", dueAt: 128, margin: 5 },
+  { cron: "0 */3 * * *", dueAt: 360, margin: 60 },
+])("the margin of $cron is $margin minutes", ({ cron, dueAt, margin }) => {
+  const endsAt = (dueAt + margin) * MINUTE;
+
+  test("for a run that has not started", async () => {
+    const { fleet, isOverdueAt } = setUp({ cron });
+    const instance = fleet.add();
+    await fleet.advanceTo((dueAt - 1) * MINUTE);
+    await fleet.stop(instance);
+    await fleet.rival.acquire("x", { ttl: "1d" });
+
+    expect([await isOverdueAt(endsAt - 1), await isOverdueAt(endsAt)]).toEqual([false, true]);
+  });
+
+  test("for a repeatable run that fails, although the monitor does not know that", async () => {
+    const { fleet, isOverdueAt } = setUp({ cron });
+    fleet.add(() => fleet.starts.includes(dueAt) && fail(), { repeatable: true });
+
+    expect([await isOverdueAt(endsAt - 1), await isOverdueAt(endsAt)]).toEqual([false, true]);
+  });
+});
+
+describe("after a finished run of an hourly job", () => {
+  async function setUpHourly() {
+    const { fleet, isOverdueAt } = setUp(HOURLY);
+    await runScheduled(fleet.rival, "x", HOURLY, () => {});
+
+    async function runByHand(minute: number, options: { at: number; repeatable?: boolean }, job: Job): Promise<void> {
+      await fleet.advanceTo(minute * MINUTE);
+      const at = new Date(MONDAY + options.at * MINUTE);
+      runScheduled(fleet.rival, "x", { ...options, at }, job).catch(() => {});
+    }
+    return { fleet, isOverdueAt, runByHand };
+  }
+
+  test("a run in progress has an hour, but an explicit grace stays", async () => {
+    const { fleet, isOverdueAt } = await setUpHourly();
+    fleet.add(fleet.workFor(3 * HOUR), { maxHold: "4h" });
+
+    expect([await isOverdueAt(1.9 * HOUR), await isOverdueAt(1.9 * HOUR, "30m")]).toEqual([false, true]);
+    expect(await isOverdueAt(2 * HOUR)).toBe(true);
+  });
+
+  test("an explicit grace tolerates a failure", async () => {
+    const { fleet, isOverdueAt } = await setUpHourly();
+    fleet.add(fail);
+
+    expect([await isOverdueAt(1.5 * HOUR), await isOverdueAt(1.5 * HOUR, "40m")]).toEqual([true, false]);
+  });
+
+  test("a crash counts as a failure, also while another caller holds the lock", async () => {
+    const { fleet, isOverdueAt } = await setUpHourly();
+    const { network } = fleet.add(fleet.workFor(10 * MINUTE));
+    await fleet.advanceTo(61 * MINUTE);
+    network.treat = () => BLACK_HOLE;
+    await fleet.advanceTo(63 * MINUTE);
+    await fleet.rival.acquire("x", { ttl: "1h" });
+
+    expect(await isOverdueAt(65 * MINUTE)).toBe(true);
+  });
+
+  test("a run that starts after the margin is overdue until it finishes", async () => {
+    const { fleet, isOverdueAt, runByHand } = await setUpHourly();
+    await runByHand(95, { at: 60 }, fleet.workFor(10 * MINUTE));
+
+    expect([await isOverdueAt(100 * MINUTE), await isOverdueAt(106 * MINUTE)]).toEqual([true, false]);
+  });
+
+  test("a failed run by hand does not count against the next run", async () => {
+    const { fleet, isOverdueAt, runByHand } = await setUpHourly();
+    await runByHand(20, { at: 20 }, fail);
+    fleet.add(fleet.workFor(14 * MINUTE));
+
+    expect([await isOverdueAt(59 * MINUTE), await isOverdueAt(73 * MINUTE)]).toEqual([false, false]);
+  });
+
+  test.for([60, 70])("a repeatable repair for minute %i only ends the alert by finishing", async (at) => {
+    const { fleet, isOverdueAt, runByHand } = await setUpHourly();
+    fleet.add(fail);
+    await runByHand(70, { at, repeatable: true }, fleet.workFor(5 * MINUTE));
+
+    expect([await isOverdueAt(71 * MINUTE), await isOverdueAt(76 * MINUTE)]).toEqual([true, false]);
+  });
+
+  test("a run by hand does not change whether the next one counts as repeatable", async () => {
+    const { fleet, isOverdueAt, runByHand } = await setUpHourly();
+    await runByHand(20, { at: 20, repeatable: true }, () => {});
+    fleet.add(fail);
+
+    expect(await isOverdueAt(65 * MINUTE)).toBe(true);
+  });
+
+  test("a run that finishes between two requests is not overdue", async () => {
+    const { fleet } = await setUpHourly();
+    fleet.add(fleet.workFor(45 * MINUTE), { maxHold: "1h" });
+    const monitor = fleet.add(undefined, { signal: AbortSignal.abort() }, () => ({ responseDelay: 1000 }));
+    await fleet.advanceTo(1.75 * HOUR - 500);
+
+    expect(await fleet.clock.runUntilSettled(isOverdue(monitor.locks, "x", HOURLY))).toBe(false);
+  });
+
+  test("the lock is only queried for a run in progress, and without a grace", async () => {
+    const { fleet } = await setUpHourly();
+    fleet.add(fleet.workFor(10 * MINUTE));
+    const { locks, network } = fleet.add(undefined, { signal: AbortSignal.abort() });
+    async function countRequests(minute: number, grace?: string): Promise<number> {
+      await fleet.advanceTo(minute * MINUTE);
+      await isOverdue(locks, "x", { ...HOURLY, grace });
+      return network.calls.splice(0).length;
+    }
+
+    expect([await countRequests(65, "1h"), await countRequests(65), await countRequests(75)]).toEqual([1, 2, 1]);
+  });
 });
 
 test.for([
-  { cron: "0 * * * *", failsAt: 120, grace: 30 },
-  { cron: "*/8 * * * *", failsAt: 128, grace: 5 },
-  { cron: "0 */3 * * *", failsAt: 360, grace: 60 },
-])("the default grace of $cron is $grace minutes", async ({ cron, failsAt, grace }) => {
-  const { fleet, isOverdueAt } = setUp({ cron });
-  fleet.add(() => fleet.starts.at(-1) === failsAt && fail());
+  { run: "is in progress", fails: false },
+  { run: "has failed", fails: true },
+])("a quarterly job whose first run $run is overdue: $fails", async ({ fails }) => {
+  const quarterly = { cron: "0 0 1 */3 *" };
+  const fleet = new Fleet(quarterly, Date.UTC(2027, 2, 31, 23));
+  fleet.add(fails ? fail : fleet.workFor(14 * MINUTE));
 
-  const endsAt = (failsAt + grace) * MINUTE;
+  await fleet.advanceTo(70 * MINUTE);
 
-  expect([await isOverdueAt(endsAt - 1), await isOverdueAt(endsAt)]).toEqual([false, true]);
+  expect(await isOverdue(fleet.rival, "x", quarterly)).toBe(fails);
 });
 
-test("the default grace is an hour while the lock is held, but an explicit one stays", async () => {
-  const { fleet, isOverdueAt } = setUp({ cron: "0 * * * *" });
-  fleet.add(fleet.workFor(3 * HOUR), { maxHold: "4h" });
-  await runScheduled(fleet.rival, "x", { cron: "0 * * * *" }, () => {});
+test("a run is in progress although a quorum's servers disagree about its fencing token", async () => {
+  const all = virtualQuorum();
+  const advanceTo = startClockAt(all.clock);
+  await all.clock.runUntilSettled(runScheduled(all.rival, "x", HOURLY, () => {}));
+  await advanceTo(HOUR);
+  const run = runScheduled(all.rival, "x", HOURLY, () => sleep(all.clock, 10 * MINUTE));
+  await advanceTo(66 * MINUTE);
+  setTreatments(all, BLACK_HOLE, {}, {});
 
-  expect([await isOverdueAt(1.9 * HOUR), await isOverdueAt(1.9 * HOUR, "30m")]).toEqual([false, true]);
-  expect(await isOverdueAt(2 * HOUR)).toBe(true);
-});
-
-test("a run that finishes between the two requests is not overdue", async () => {
-  const { fleet } = setUp({ cron: "0 * * * *" });
-  await runScheduled(fleet.rival, "x", { cron: "0 * * * *" }, () => {});
-  fleet.add(fleet.workFor(45 * MINUTE), { maxHold: "1h" });
-  const monitor = fleet.add(undefined, { signal: AbortSignal.abort() }, () => ({ responseDelay: 1000 }));
-  await fleet.advanceTo(1.75 * HOUR - 500);
-
-  expect(await fleet.clock.runUntilSettled(isOverdue(monitor.locks, "x", { cron: "0 * * * *" }))).toBe(false);
+  expect(await all.clock.runUntilSettled(all.locks.query("x"))).toMatchObject({ holders: [{ fence: undefined }] });
+  expect(await all.clock.runUntilSettled(isOverdue(all.locks, "x", HOURLY))).toBe(false);
+  await all.clock.runUntilSettled(run);
 });
 
 test("a job that outlasts its interval is not overdue until its next trigger", async () => {

@@ -168,3 +168,41 @@ test("a quarterly job keeps its history until its next run", async () => {
 
   expect(fleet.starts).toEqual([1, 1 + (april - january) / MINUTE]);
 });
+
+describe("a run by hand", () => {
+  const runNow = (fleet: Fleet) => runScheduled(fleet.rival, "x", { at: new Date(fleet.clock.now()) }, () => {});
+
+  test.for([
+    { after: "a finished run", day: 0 },
+    { after: "a missed run", day: 1 },
+  ])("after $after does not make a restart skip the next one", async ({ day }) => {
+    const fleet = new Fleet(AT_EIGHT);
+    await serve(fleet, 0, 9 * HOUR);
+    await fleet.advanceTo(day * DAY + 10 * HOUR);
+    await runNow(fleet);
+
+    await serve(fleet, day * DAY + 33 * HOUR, day * DAY + 34 * HOUR);
+
+    expect(fleet.starts).toEqual([8 * 60, (day * 24 + 32) * 60]);
+  });
+
+  test("keeps the history of a quarterly job until its next run", async () => {
+    const fleet = new Fleet({ cron: "0 8 4 */3 *", repeatable: true });
+    await serve(fleet, 0, 9 * HOUR);
+    await runNow(fleet);
+
+    await serve(fleet, 90 * DAY + 9 * HOUR, 90 * DAY + 10 * HOUR);
+
+    expect(fleet.starts).toEqual([8 * 60, (90 * 24 + 8) * 60]);
+  });
+
+  test("does not make an edited job run at a time that was never due", async () => {
+    const fleet = new Fleet(AT_EIGHT);
+    await serve(fleet, 0, 8.5 * HOUR);
+    await runNow(fleet);
+
+    await serve(fleet, 14 * HOUR, 15 * HOUR, AT_NINE);
+
+    expect(fleet.starts).toEqual([8 * 60]);
+  });
+});

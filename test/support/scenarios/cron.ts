@@ -7,7 +7,7 @@ const MINUTE = 60_000;
 /** A scheduled job runs once for each time. */
 export function testScheduledRuns(scenario: Scenario): void {
   scenario("one call runs each scheduled time, and only a repeatable one repeats a failure", async (fixture) => {
-    const { locks, otherLocks, runScheduled, lastRun, singleFlight, deleteResult } = fixture;
+    const { locks, otherLocks, runScheduled, lastRun, recentRuns, singleFlight, deleteResult } = fixture;
     const runAt = (its: Locks, options: { at: Date; repeatable?: boolean }, job: () => unknown) =>
       runScheduled(its, "x", { ...options, owner: "web", wait: MINUTE }, job);
     const minute = Math.floor(Date.now() / MINUTE) * MINUTE;
@@ -25,7 +25,11 @@ export function testScheduledRuns(scenario: Scenario): void {
       ok(failed?.failedAt, "the failure is not on record");
       const duplicate = await runAt(otherLocks, later, succeed).catch(({ code }) => code);
       equal(duplicate, "OPTIONS", "a duplicate of the failed run");
-      equal(await runAt(otherLocks, { ...later, repeatable: true }, succeed), true, "its repeat");
+      const checkState = async () => {
+        const runs = await recentRuns(locks, "x", { cron: "0 0 29 2 *" });
+        equal(runs.find(({ at }) => +at === +later.at)?.state, "running", "the state of the repeat");
+      };
+      equal(await runAt(otherLocks, { ...later, repeatable: true }, checkState), true, "its repeat");
 
       // This must leave the history alone.
       await singleFlight(locks, "x", { fresh: true, keep: "10s" }, succeed);

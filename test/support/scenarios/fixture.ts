@@ -1,6 +1,6 @@
 import type { Fixture as PublishedFixture } from "../../../src/conformance/fixture.ts";
 import type { conformance } from "../../../src/conformance/index.ts";
-import type { lastRun, runScheduled } from "../../../src/cron.ts";
+import type { lastRun, recentRuns, runScheduled } from "../../../src/cron.ts";
 import type { createLocks } from "../../../src/index.ts";
 import type { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 
@@ -12,6 +12,7 @@ export interface Library {
   deleteResult: typeof deleteResult;
   runScheduled: typeof runScheduled;
   lastRun: typeof lastRun;
+  recentRuns: typeof recentRuns;
 }
 
 export interface Fixture extends PublishedFixture, Library {

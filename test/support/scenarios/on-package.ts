@@ -1,6 +1,6 @@
 import { createLocks } from "holdfast";
 import { conformance } from "holdfast/conformance";
-import { lastRun, runScheduled } from "holdfast/cron";
+import { lastRun, recentRuns, runScheduled } from "holdfast/cron";
 import { deleteResult, singleFlight } from "holdfast/single-flight";
 import { createFullSuite, type Suite } from "./suite.ts";
 
@@ -12,4 +12,5 @@ export const fullSuite: Suite = createFullSuite({
   deleteResult,
   runScheduled,
   lastRun,
+  recentRuns,
 });

@@ -1,5 +1,5 @@
 import { conformance } from "../../../src/conformance/index.ts";
-import { lastRun, runScheduled } from "../../../src/cron.ts";
+import { lastRun, recentRuns, runScheduled } from "../../../src/cron.ts";
 import { createLocks } from "../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { createFullSuite, type Suite } from "./suite.ts";
@@ -12,4 +12,5 @@ export const fullSuite: Suite = createFullSuite({
   deleteResult,
   runScheduled,
   lastRun,
+  recentRuns,
 });
