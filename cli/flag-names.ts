@@ -3,6 +3,7 @@
 const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   commandTimeout: "--timeout",
   cron: "--cron",
+  grace: "--grace",
   limit: "--limit",
   maxHold: "--max-hold",
   maxTtl: "--max-ttl",

@@ -7,6 +7,7 @@ Examples:
   TOKEN=$(holdfast lock invoice:42 30s) && holdfast unlock invoice:42 "$TOKEN"
   holdfast run migrations --database DATABASE_URL --wait 1h -- npm run migrate
   holdfast status --watch --env-file .env --prefix lock-staging:
+  holdfast job report --cron "0 3 * * *" --prefix lock-staging:
   holdfast doctor
   holdfast dev`;
 

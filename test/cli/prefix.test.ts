@@ -29,6 +29,7 @@ test("every command on an application's locks refuses to choose between two pref
     ["extend", "x", TOKEN],
     ["unlock", "x", TOKEN],
     ["status"],
+    ["job", "x", "--cron", "0 3 * * *"],
     ["reset", "x", "--yes"],
   ];
 

@@ -89,6 +89,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
   });
   child.stdin.end("y\n");
   const [said, [status]] = await Promise.all([text(child.stderr), once(child, "exit")]);
-  expect(status, said).toBe(0);
+  // A job that has never run is overdue.
+  expect(status, said).toBe(code.includes("holdfast job ") ? 1 : 0);
   redis.close();
 });
