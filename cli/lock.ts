@@ -28,12 +28,12 @@ export async function lock(
       wait: durationOption("--wait", options.wait),
       ...parseSharingFlags(options),
     };
-    const locks = await open({ ...acquireOptions, owner, fence }, [name]);
+    const locks = await open({ ...acquireOptions, owner, fence, renew: false }, [name]);
 
     const interruptListener = session.listenForInterrupt();
     let lease: Lease | undefined;
     try {
-      lease = await locks.acquire(name, { renew: false, signal: interruptListener.signal });
+      lease = await locks.acquire(name, { signal: interruptListener.signal });
       interruptListener.signal.throwIfAborted();
       await printToken(lease, output.json, fence);
 

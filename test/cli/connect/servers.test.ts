@@ -130,7 +130,7 @@ test("secrets are redacted from client and server errors", () => {
 
 test("unlock without a token suggests reset", async () => {
   const { code, stderr } = await runInSharedProcess(to([await dead()], ["unlock", "it"]));
-  expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('"holdfast reset".') });
+  expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('"holdfast reset"') });
 });
 
 test("an invalid command line exits with 2 without connecting", async () => {
@@ -145,7 +145,7 @@ test("an invalid command line exits with 2 without connecting", async () => {
     ["lock", "it", "1000", "--timeout", "0"],
     ["unlock", "it"],
     ["unlock", "it", "no-key"],
-    ["extend", "it", "tAAAAAAAAAAAAAAAAAAAAAA", "25h"],
+    ["extend", "it", "tAAAAAAAAAAAAAAAAAAAAAA", "31d"],
     ["run", "it"],
     ["run", "it", "true"],
     ["run", "it", "true", "--", "false"],
