@@ -37,9 +37,10 @@ function describeWithCauses(error: unknown, depth = 3): string {
   let text = messageOf(error);
   // A command can have several lines, and only `cmd` or `stderr` shows where its output begins.
   if (typeof cmd === "string") text = text.replace(`: ${cmd}`, ": …");
-  // The row goes first, because redacting one of its values could remove its end.
-  text = formatError(text.replace(COLOR, "").replace(PRISMA_ROW, "$1: … ") || error, 0);
-  if (stderr !== undefined) text = text.replace(/^(Command.*?\n).*/s, (_, line) => line + formatError(stderr ?? ""));
+  text = formatError(cutRows(text) || error, 0);
+  if (stderr !== undefined) {
+    text = text.replace(/^(Command.*?\n).*/s, (_, line) => line + formatError(cutRows(`${stderr ?? ""}`)));
+  }
   text = redactTokensAndSettings(text).replace("[object Object]", 'an object without a message (see "onError")');
   for (const part of SECRET_PARTS) text = text.replace(part, "$1…");
   if (code && !text.includes(formatError(code))) text += ` (code ${formatError(code)})`;
@@ -52,6 +53,9 @@ function messageOf(error: unknown): string {
   const { message } = Object(error);
   return typeof message === "string" ? message : "";
 }
+
+/** Call this before any redaction, which could remove a row's end. */
+const cutRows = (text: string): string => text.replace(COLOR, "").replace(PRISMA_ROW, "$1: … ");
 
 /** Keeps the end too, because commands and ORMs give their reason last. Call this after all redaction. */
 function shorten(text: string): string {

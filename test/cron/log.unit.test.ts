@@ -219,6 +219,15 @@ test.for([
   expect(line).not.toContain("s3cret");
 });
 
+test("the row is also cut from a command's output", async () => {
+  const stderr = Buffer.from(`${HEADING}:\n\n${ROW}\n\n${REASON}`);
+
+  const line = await logOf(Object.assign(new Error("Command failed: node seed.js\n"), { stderr }));
+
+  expect(line).toContain(REASON);
+  expect(line).not.toContain("s3cret");
+});
+
 test("Prisma's other errors keep all of their reason", async () => {
   const message = `${HEADING}${SOURCE}\nCan't reach database server\n\nPlease make sure that it is running.`;
 
