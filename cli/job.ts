@@ -16,23 +16,22 @@ interface JobFlags {
 }
 
 export async function job(globalOptions: GlobalOptions, name: string, flags: JobFlags): Promise<Exit> {
-  return inSession(
-    { ...globalOptions, argumentNames: { at: "--mark-done" } },
-    async ({ output, open, servers, maxTtl }) => {
-      const { cron, timeZone, grace, markDone } = flags;
-      const options = { cron, timeZone, grace: grace && durationOption("--grace", grace) };
-      const locks = await open({ ttl: Math.min(maxTtl || Infinity, 30_000) }, [name]);
-      if (markDone !== undefined) await markAsDone(locks, name, markDone, await recentRuns(locks, name, options));
+  return inSession({ ...globalOptions, argumentNames: { at: "--mark-done" } }, async (session) => {
+    const { output, servers, maxTtl } = session;
+    const { cron, timeZone, grace, markDone } = flags;
+    const options = { cron, timeZone, grace: grace && durationOption("--grace", grace) };
+    // A quorum would reject the default TTL if that exceeds --max-ttl.
+    const locks = await session.open({ ttl: Math.min(maxTtl || Infinity, 30_000) }, [name]);
+    if (markDone !== undefined) await markAsDone(locks, name, markDone, await recentRuns(locks, name, options));
 
-      const [overdue, runs] = await Promise.all([isOverdue(locks, name, options), recentRuns(locks, name, options)]);
-      output.result(formatRuns(runs), { name, overdue, runs: runs.map(withEpochTimes) });
-      output.note(`job "${escapeControls(name)}" is ${overdue ? "overdue" : "not overdue"}`);
-      if (!runs.some(({ startedAt }) => startedAt)) {
-        output.note(`it has no run on record ${escapeControls(describeSearchScope(globalOptions.prefix, servers))}`);
-      }
-      return { code: overdue ? EXIT.refused : EXIT.done };
-    },
-  );
+    const [overdue, runs] = await Promise.all([isOverdue(locks, name, options), recentRuns(locks, name, options)]);
+    output.result(formatRuns(runs), { name, overdue, runs: runs.map(withEpochTimes) });
+    output.note(`job "${escapeControls(name)}" is ${overdue ? "overdue" : "not overdue"}`);
+    if (!runs.some(({ startedAt }) => startedAt)) {
+      output.note(`it has no run on record ${escapeControls(describeSearchScope(globalOptions.prefix, servers))}`);
+    }
+    return { code: overdue ? EXIT.refused : EXIT.done };
+  });
 }
 
 /** The operator names the time, so that a run that has become due since they looked is not marked by mistake. */
