@@ -4,7 +4,7 @@ import { runScheduled, schedule } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
 import type { Locks } from "../../src/index.ts";
 import { respond } from "../../src/respond.ts";
-import { singleFlight } from "../../src/single-flight.ts";
+import { cached, singleFlight } from "../../src/single-flight.ts";
 import { rejection } from "../support/outcome.ts";
 import { BLACK_HOLE } from "../support/virtual/wire.ts";
 import { idOf, parentOf, useContext, type Watched } from "./sdk.ts";
@@ -327,6 +327,22 @@ test("singleFlight: the computation runs in a hold span, and a served caller has
   ]);
   expect([parentOf(first as never), parentOf(others[0] as never)]).toEqual([idOf(caller), idOf(others[1] as never)]);
   expect((await points()).map(({ name }) => name)).toContain("holdfast.hold.duration");
+});
+
+test("cached: a miss and a refresh have a hold span each, and the cooldown has no span", async () => {
+  const { traced, clock, spans } = watching();
+  const get = () => cached(traced, "x", { keep: "1s", stale: "1m" }, () => "rates");
+  await get();
+  await clock.advance("2s");
+
+  await get();
+  await clock.advance("10s");
+
+  expect(spans().map(({ attributes }) => attributes["holdfast.outcome"])).toEqual([
+    ...["acquired", "released"],
+    "served",
+    ...["acquired", "released"],
+  ]);
 });
 
 test("singleFlight: a failed computation is recorded on the hold span, and its error is rethrown unchanged", async () => {

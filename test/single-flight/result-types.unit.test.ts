@@ -1,6 +1,6 @@
 // The type checker runs the assertions about types.
 import { expect, expectTypeOf, test } from "vitest";
-import { type Jsonified, singleFlight } from "../../src/single-flight.ts";
+import { cached, type Jsonified, singleFlight } from "../../src/single-flight.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
 
 const KEEP = { keep: "1m" };
@@ -27,6 +27,14 @@ test("an annotation cannot restore the computed type", async () => {
   await singleFlight(locks, "y", { ...KEEP, accept }, fetchToken);
 
   expect(token.expiresAt).toBeTypeOf("string");
+});
+
+test("cached has the same result types", async () => {
+  const { locks } = virtualLocks();
+  const withDecode = { ...KEEP, decode: (text: string) => new Date(JSON.parse(text)) };
+
+  expectTypeOf(await cached(locks, "x", KEEP, fetchToken)).toEqualTypeOf<Jsonified<Token>>();
+  expectTypeOf(await cached(locks, "y", withDecode, () => new Date(0))).toEqualTypeOf<Date>();
 });
 
 test("decode decides the type", async () => {

@@ -312,7 +312,7 @@ export class HeldLock implements OwnLock {
     return this.createLostError("deleted", `it was already ${this.#state}`);
   }
 
-  createLostError(reason: LostReason, why?: string): LockLostError {
+  createLostError(reason: LostReason, why: string | undefined = this.settings.whyLost?.[reason]): LockLostError {
     const isDeliberate = reason === "closed" || reason === "max-hold";
     return lostError(this.keys.name, reason, { why, cause: !isDeliberate && this.#renewal.failure });
   }

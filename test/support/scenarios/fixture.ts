@@ -2,13 +2,14 @@ import type { Fixture as PublishedFixture } from "../../../src/conformance/fixtu
 import type { conformance } from "../../../src/conformance/index.ts";
 import type { lastRun, recentRuns, runScheduled } from "../../../src/cron.ts";
 import type { createLocks } from "../../../src/index.ts";
-import type { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import type { cached, deleteResult, singleFlight } from "../../../src/single-flight.ts";
 
 /** The functions under test. The scenarios do not import them, so that they can also run on the built package. */
 export interface Library {
   conformance: typeof conformance;
   createLocks: typeof createLocks;
   singleFlight: typeof singleFlight;
+  cached: typeof cached;
   deleteResult: typeof deleteResult;
   runScheduled: typeof runScheduled;
   lastRun: typeof lastRun;

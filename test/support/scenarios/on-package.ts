@@ -1,7 +1,7 @@
 import { createLocks } from "holdfast";
 import { conformance } from "holdfast/conformance";
 import { lastRun, recentRuns, runScheduled } from "holdfast/cron";
-import { deleteResult, singleFlight } from "holdfast/single-flight";
+import { cached, deleteResult, singleFlight } from "holdfast/single-flight";
 import { createFullSuite, type Suite } from "./suite.ts";
 
 /** The full suite on the built package, whose scripts are minified. */
@@ -9,6 +9,7 @@ export const fullSuite: Suite = createFullSuite({
   conformance,
   createLocks,
   singleFlight,
+  cached,
   deleteResult,
   runScheduled,
   lastRun,

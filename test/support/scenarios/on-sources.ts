@@ -1,7 +1,7 @@
 import { conformance } from "../../../src/conformance/index.ts";
 import { lastRun, recentRuns, runScheduled } from "../../../src/cron.ts";
 import { createLocks } from "../../../src/index.ts";
-import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import { cached, deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { createFullSuite, type Suite } from "./suite.ts";
 
 /** The full suite on the sources. */
@@ -9,6 +9,7 @@ export const fullSuite: Suite = createFullSuite({
   conformance,
   createLocks,
   singleFlight,
+  cached,
   deleteResult,
   runScheduled,
   lastRun,

@@ -92,6 +92,29 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
     await sleep(20);
     equal(await singleFlight(locks, "x", KEEP, () => "new"), "new", "the result after deleteResult()");
   });
+
+  scenario("cached: a stale result is served during one refresh, whose result is fresh", async (fixture) => {
+    const { locks, otherLocks, cached, waitUntil, cleanedUp } = fixture;
+    const { run, begun, end } = createCountedComputation();
+    // A slow machine must not bypass the cache, or lose the lock.
+    const options = { ...KEEP, stale: "10m", ttl: "1m", maxOutage: "1m", waitUntil };
+    await cached(locks, "x", options, () => 0);
+
+    // The age only depends on the fencing token, so this also checks that it is the backend's time in microseconds.
+    const stale = { ...options, keep: "20ms" };
+    await until(async () => {
+      const results = await Promise.all([locks, otherLocks].map((each) => cached(each, "x", stale, run)));
+      equal(results.join(), "0,0", "the stale results");
+      await sleep(20);
+      return begun();
+    }, "no refresh started");
+    end();
+    await cleanedUp();
+
+    equal(await cached(otherLocks, "x", options, run), 1, "the refreshed result");
+    await cleanedUp();
+    equal(begun(), 1, "the number of refreshes");
+  });
 }
 
 /** Tests `fresh` when Redis evicts the lock's record during a computation. */
