@@ -15,7 +15,6 @@ export function getLocks(): Locks {
   locks ??= createLocks(upstash.fromEnv(process.env), {
     prefix,
     owner: `${hostname()}:${process.pid}`,
-    ttl: "20s",
     // Keeps the function alive until the release, even after a disconnect.
     waitUntil: after,
   });

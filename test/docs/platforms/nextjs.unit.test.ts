@@ -4,7 +4,7 @@ import { transformSync } from "esbuild";
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
+import { cached } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
 import { AsyncFunction, findSample, sampleExports } from "../../support/docs/samples.ts";
 import { NEXT_PAGE } from "../../support/docs/walkthroughs.ts";
@@ -86,7 +86,7 @@ test("the page caches a report for its own user only, and checks access every ti
   const buildReport = vi.fn(async (userId: string) => `report of ${userId}`);
   function renderFor(requireUserId: () => Promise<string>): Promise<string> {
     const render = (_tag: string, _props: null, text: string) => text;
-    const scope = { getLocks: () => locks, connection() {}, singleFlight, buildReport, requireUserId, render };
+    const scope = { getLocks: () => locks, connection() {}, cached, buildReport, requireUserId, render };
     return new AsyncFunction(...Object.keys(scope), `${code} return Report();`)(...Object.values(scope));
   }
 

@@ -11,7 +11,7 @@ import {
   type Transport,
 } from "../../../src/index.ts";
 import { type Quorum, quorum } from "../../../src/quorum.ts";
-import { type SingleFlightOptions, singleFlight } from "../../../src/single-flight.ts";
+import { cached, type SingleFlightOptions, singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { expectRows } from "../../support/docs/tables.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -64,6 +64,14 @@ const counted =
     return cost(transport, options, (locks) => work(locks, name));
   };
 const held = (locks: Locks, name: string) => locks.acquire(name, { owner: "other" });
+
+/** Resolves once the call's background work has ended too. */
+async function readCache(locks: Locks, name: string, keep = "1m"): Promise<void> {
+  const background: Promise<unknown>[] = [];
+  const waitUntil = (promise: Promise<unknown>) => void background.push(promise);
+  await cached(locks, name, { keep, stale: "1h", ttl: "30s", maxOutage: "1m", waitUntil }, done);
+  await Promise.all(background);
+}
 
 /** Measures the nth poll of a wait for a held lock, excluding the cleanup after the wait. */
 const poll =
@@ -158,6 +166,13 @@ const WAYS: Record<string, Way> = {
     {},
     (locks, name) => singleFlight(locks, name, { keep: "1m" }, done),
   ),
+  "`cached` that computes": counted(readCache),
+  "`cached` that finds a fresh result": counted(readCache, {}, readCache),
+  "`cached` that finds a stale result": counted(
+    (locks, name) => readCache(locks, name, "0ms"),
+    {},
+    (locks, name) => Promise.all([readCache(locks, name), held(locks, `${name}#cooldown`)]),
+  ),
   "`runScheduled` that runs its job": counted(
     (locks, name) => runScheduled(locks, name, { at: minutesAgo(1) }, done),
     {},
@@ -221,8 +236,9 @@ const COMMON_CALLS = [
   "`tryAcquire` or `skipIfHeld` on a held lock",
   "Each later poll",
   "Renewal or `extend`",
-  "`singleFlight` that computes",
-  "`singleFlight` that finds a result",
+  "`cached` that computes",
+  "`cached` that finds a fresh result",
+  "`cached` that finds a stale result",
   "`runScheduled` that runs its job",
   "`runScheduled` that finds its run, or `lastRun`",
 ];
@@ -255,8 +271,8 @@ test("each method costs what the manual says", { timeout: 120_000 }, async () =>
     ],
     ["One lock held continuously, with the default TTL", renewals * each("Renewal or `extend`")],
     [
-      'One `singleFlight` call per second, with `keep: "1m"`',
-      minutes * (each("`singleFlight` that computes") + 59 * each("`singleFlight` that finds a result")),
+      'One `cached` call per second, with `keep: "1m"`',
+      minutes * (each("`cached` that computes") + 59 * each("`cached` that finds a fresh result")),
     ],
   ];
   const dollars = (all: number) => `$${((all * 0.2) / 100_000).toFixed(2)}`;

@@ -1,20 +1,20 @@
-/** Runs the stale result of Cache a result in workerd, and its recipe for an outage against a real Redis. */
+/** Runs the recipe of Cache a result in workerd, and against a real Redis during outages. */
 import { Redis } from "ioredis";
 import { describe, expect, type TestContext, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
-import { createLocks, isLockError, LockBackendError } from "../../../src/index.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
+import { createLocks } from "../../../src/index.ts";
+import { cached } from "../../../src/single-flight.ts";
 import { sampleFunction } from "../../support/docs/samples.ts";
 import { startTcpProxy, type TcpProxy } from "../../support/network/tcp-proxy.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
 import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
-import { STALE_RESULT } from "./worker-recipes.ts";
+import { CACHED_RESULT } from "./worker-recipes.ts";
 
-describe.for(BACKENDS)("a stale result on $name", (backend) => {
+describe.for(BACKENDS)("the cache on $name", (backend) => {
   test("a crowd shares one computation if nothing is cached", async (context) => {
-    const recipe = await startRecipe(STALE_RESULT, backend, context);
+    const recipe = await startRecipe(CACHED_RESULT, backend, context);
     const finishWork = recipe.holdWork();
 
     const responses = recipe.fetchAsCrowd();
@@ -26,20 +26,21 @@ describe.for(BACKENDS)("a stale result on $name", (backend) => {
   });
 
   test("a crowd receives the stale result during one refresh", async (context) => {
-    const recipe = await startRecipe(STALE_RESULT, backend, context);
+    const recipe = await startRecipe(CACHED_RESULT, backend, context);
     await recipe.fetchText("/seed");
     const finishWork = recipe.holdWork();
 
     expect(await recipe.fetchAsCrowd()).toEqual(Array(CROWD_SIZE).fill("200 old"));
 
+    await recipe.fetchText("/restore");
     finishWork();
     await recipe.expectWithinLimit();
     expect(await recipe.fetchText()).toBe("200 result 1");
     expect(recipe.countWork()).toBe(1);
   });
 
-  test("the request after a failed refresh receives the stale result and tries again", async (context) => {
-    const recipe = await startRecipe(STALE_RESULT, backend, context);
+  test("after a failed refresh, requests receive the stale result until a later refresh succeeds", async (context) => {
+    const recipe = await startRecipe(CACHED_RESULT, backend, context);
     await recipe.fetchText("/seed");
     recipe.failFirstWork();
     await recipe.fetchText();
@@ -47,12 +48,12 @@ describe.for(BACKENDS)("a stale result on $name", (backend) => {
 
     expect(await recipe.fetchText()).toBe("200 old");
 
-    await recipe.waitUntilIdle();
-    expect(await recipe.fetchText()).toBe("200 result 2");
+    await expect.poll(() => recipe.fetchText(), { interval: 200 }).toMatch(/^200 result/);
+    await recipe.expectWithinLimit();
   });
 
   test("a result is cached although its client disconnects", async (context) => {
-    const recipe = await startRecipe(STALE_RESULT, backend, context);
+    const recipe = await startRecipe(CACHED_RESULT, backend, context);
     const finishWork = recipe.holdWork();
     const request = recipe.send();
     await recipe.waitForWork();
@@ -93,33 +94,21 @@ async function setUp({ onTestFinished }: TestContext, replicas?: number) {
   await client.ping();
 
   const fetchRates = vi.fn(async () => RATES);
-  const warn = vi.fn();
-  const scope = { locks, singleFlight, isLockError, fetchRates, console: { warn } };
-  const getRates = await sampleFunction<(currency: string) => Promise<unknown>>("rates-or-fetch.ts", "getRates", scope);
-  return { proxy, fetchRates, warn, rates: () => getRates("EUR") };
+  const scope = { locks, cached, fetchRates };
+  const getRates = await sampleFunction<(currency: string) => Promise<unknown>>("rates.ts", "getRates", scope);
+  return { proxy, fetchRates, rates: () => getRates("EUR") };
 }
 
 test.concurrent.for(Object.entries(OUTAGES))(
   "the work runs once without a lock: %s",
   { timeout: 60_000 },
   async ([, outage], context) => {
-    const { proxy, fetchRates, warn, rates } = await setUp(context, outage.replicas);
+    const { proxy, fetchRates, rates } = await setUp(context, outage.replicas);
     await outage.begin(proxy);
 
-    // The test times out before the recipe's `wait` ends.
+    // The test times out before the call's wait ends.
     expect(await rates()).toEqual(RATES);
 
     expect(fetchRates).toHaveBeenCalledOnce();
-    expect(warn).toHaveBeenCalledOnce();
   },
 );
-
-test("work that fails with a backend error of its own is not repeated", async (context) => {
-  const { fetchRates, rates } = await setUp(context);
-  const error = new LockBackendError("Could not verify the lock.", { lockName: "rates:EUR", errors: [] });
-  fetchRates.mockRejectedValue(error);
-
-  await expect(rates()).rejects.toBe(error);
-
-  expect(fetchRates).toHaveBeenCalledOnce();
-});

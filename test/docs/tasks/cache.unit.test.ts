@@ -1,6 +1,9 @@
 /** Runs the recipes of docs/tasks/cache.md while their service fails, their process is deployed or data changes. */
-import { describe, expect, test, vi } from "vitest";
-import { sampleBody } from "../../support/docs/samples.ts";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { cached } from "../../../src/single-flight.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "../../support/docs/service.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 
@@ -10,7 +13,13 @@ const PAGE = "docs/tasks/cache.md";
 function setUp(sample: string, name: string, ...replies: Reply[]) {
   const app = new SimulatedApp();
   const other = service(app, ...replies);
-  return { app, other, call: (ms?: number, code = sample) => app.run(code, { [name]: other.call }, ms) };
+  function timeout(ms: number): AbortSignal {
+    const controller = new AbortController();
+    app.clock.timer(ms, () => controller.abort(new DOMException("Timed out", "TimeoutError")));
+    return controller.signal;
+  }
+  const scope = { [name]: other.call, AbortSignal: { timeout } };
+  return { app, other, call: (ms?: number, code = sample) => app.run(code, scope, ms) };
 }
 
 describe("the cache stampede", () => {
@@ -19,7 +28,7 @@ describe("the cache stampede", () => {
   const cache = (...replies: Reply[]) => setUp(sample, "fetchRates", ...replies);
 
   test.each([false, true])("serves a waiter if the service hangs (ignoring the signal: %s)", async (ignoresSignal) => {
-    const { call } = cache({ ...HANGS, ignoresSignal }, { ms: 15_000, value: NEW });
+    const { call } = cache({ ...HANGS, ignoresSignal }, { ms: 8000, value: NEW });
     await call();
     expect((await call(2 * MINUTE)).value).toEqual(NEW);
   });
@@ -34,7 +43,7 @@ describe("the cache stampede", () => {
   });
 
   test("serves the waiters after a crash", async () => {
-    const { call } = cache(HANGS, { ms: 15_000, value: NEW });
+    const { call } = cache(HANGS, { ms: 8000, value: NEW });
     (await call()).kill();
     expect((await call(MINUTE)).value).toEqual(NEW);
   });
@@ -45,13 +54,22 @@ describe("the cache stampede", () => {
     expect((await call()).value).toEqual(REJECTED.value);
   });
 
-  test("has a waiter take over in a deploy", async () => {
-    const { app, call, other } = cache({ ms: 20_000, value: OLD }, { value: NEW });
+  test("serves both the holder and a waiter in a deploy", async () => {
+    const { app, call } = cache({ ms: 8000, value: OLD }, { value: NEW });
     const [old, waiter] = [await call(), await call()];
+
     old.close();
-    await app.clock.advance(2000);
-    expect(old.state).toMatchObject({ code: "LOST" });
-    expect([waiter.value, other.mostAtOnce]).toEqual([NEW, 1]);
+    await app.clock.advance(7000);
+
+    expect([old.value, waiter.value]).toEqual([OLD, NEW]);
+  });
+
+  test("stops serving a withdrawn result once the source returns null", async () => {
+    const { app, call } = cache({ value: OLD }, { value: null });
+    await call();
+    await app.clock.advance(MINUTE);
+
+    expect([(await call()).value, (await call()).value]).toEqual([OLD, null]);
   });
 
   test.each([":v1:", ":v2:"])("invalidates a result that is being computed, in version %s", async (version) => {
@@ -70,47 +88,24 @@ describe("the cache stampede", () => {
     expect((await call()).value).toEqual(OLD);
   });
 
-  describe("after a change of the encryption key", () => {
-    const withOptions = (options: string) => sample.replace("{ keep:", `{ ${options}, keep:`);
+  test("computes once after a change of the encryption key", async () => {
+    const { call, other } = cache({ value: OLD }, { value: NEW });
     const encode = "encode: (value) => 'new key' + JSON.stringify(value)";
-    const decrypt = "async (text) => JSON.parse(text.split('new key')[1])";
+    const decode = "decode: async (text) => JSON.parse(text.split('new key')[1])";
+    const next = sample.replace("{ keep:", `{ ${encode}, ${decode}, keep:`);
+    await call();
 
-    test("rejects every call until keep ends, if decode throws", async () => {
-      const { app, call, other } = cache({ value: OLD }, { value: NEW });
-      const next = withOptions(`${encode}, decode: ${decrypt}`);
-      await call();
-      await app.clock.advance(55_000);
-      expect((await call(1000, next)).state).toBeInstanceOf(SyntaxError);
-      expect(other.calls).toHaveLength(1);
-      await app.clock.advance(5000);
-      expect((await call(1000, next)).value).toEqual(NEW);
-    });
-
-    test("computes once, if decode returns null and accept turns that down", async () => {
-      const { call, other } = cache({ value: OLD }, { value: NEW });
-      const next = withOptions(`${encode}, decode: (text) => (${decrypt})(text).catch(() => null), accept: Boolean`);
-      await call();
-      expect([(await call(1000, next)).value, (await call(1000, next)).value]).toEqual([NEW, NEW]);
-      expect(other.calls).toHaveLength(2);
-    });
+    expect([(await call(1000, next)).value, (await call(1000, next)).value]).toEqual([NEW, NEW]);
+    expect(other.calls).toHaveLength(2);
   });
 });
 
-test.each(["hang", "fail"] as const)(
-  "a site responds in 2 s while requests %s, and locks again later",
-  async (fault) => {
-    const app = new SimulatedApp();
-    const sample = `${sampleBody("rates-or-fetch.ts")}await getRates("EUR");`;
-    app.outage(100_000, fault);
-    app.start(3, sample, () => ({ fetchRates: async () => ({}), console: { warn() {} } }));
-    await app.clock.advance(2000);
-    expect(app.states).toEqual(Array(3).fill("ended"));
+test("the test of a refresh passes", async () => {
+  const register = vi.fn();
+  const scope = { createLocks, memory, cached, expect, vi, afterEach: onTestFinished, test: register };
+  await new AsyncFunction(...Object.keys(scope), sampleBody("refresh.test.ts"))(...Object.values(scope));
 
-    await app.clock.advance(100_000);
-    const fetchRates = vi.fn(() => app.sleep(15_000));
-    app.start(3, sample, () => ({ fetchRates }));
-    await app.clock.advance(20_000);
-    expect(app.states).toEqual(Array(6).fill("ended"));
-    expect(fetchRates).toHaveBeenCalledOnce();
-  },
-);
+  await register.mock.lastCall?.[1]();
+
+  expect.assertions(2);
+});

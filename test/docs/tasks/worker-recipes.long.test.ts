@@ -2,29 +2,35 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, test } from "vitest";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
-import { startRecipe } from "../../support/worker-recipes/fixture.ts";
+import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
 import { testOutage } from "../../support/worker-recipes/outages.ts";
-import { IDEMPOTENCY, STALE_RESULT } from "./worker-recipes.ts";
+import { CACHED_RESULT, IDEMPOTENCY } from "./worker-recipes.ts";
 
-const RECIPES = [
-  { title: "idempotency keys", sample: IDEMPOTENCY, inOutage: "503 Try again later" },
-  { title: "a stale result", sample: STALE_RESULT, inOutage: "500 LockBackendError" },
-];
+const RECIPES = [{ title: "idempotency keys", sample: IDEMPOTENCY, inOutage: "503 Try again later" }];
 
 describe.concurrent.for(BACKENDS)("on $name", (backend) => {
   describe.for(backend.outages)("if the backend %s", (outage) => {
     testOutage(RECIPES, backend, outage);
 
-    test("a stale result: requests that are already waiting give up", async (context) => {
-      const recipe = await startRecipe(STALE_RESULT, backend, context);
-      recipe.holdWork();
-      const responses = recipe.fetchAsCrowd();
-      // By the time of a takeover, the others have used half of their wait.
-      await recipe.waitForWork(2);
-
+    test("the cache: a request does the work itself", async (context) => {
+      const recipe = await startRecipe(CACHED_RESULT, backend, context);
       await recipe.startOutage(outage);
 
-      for (const response of await responses) context.expect(response).toMatch(/^500 Lock/);
+      context.expect(await recipe.fetchText()).toBe("200 result 1");
+      await recipe.expectWithinLimit();
+    });
+
+    test("the cache: requests that are already waiting do the work themselves", async (context) => {
+      const recipe = await startRecipe(CACHED_RESULT, backend, context);
+      const finishWork = recipe.holdWork();
+      const responses = recipe.fetchAsCrowd();
+      await recipe.waitForRequests(CROWD_SIZE);
+
+      await recipe.startOutage(outage);
+      await recipe.waitForWork(CROWD_SIZE);
+      finishWork();
+
+      for (const response of await responses) context.expect(response).toMatch(/^200 result/);
       // The locks are shared, so if connections drop, one request can get the resends of the whole crowd.
       if (outage === "resets" || outage === "refuses connections") await recipe.waitUntilIdle();
       else await recipe.expectWithinLimit();
@@ -57,11 +63,11 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
     await recipe.waitForWork(2);
   });
 
-  test("a stale result: a crowd waits in vain behind work that hangs", async (context) => {
-    const recipe = await startRecipe(STALE_RESULT, backend, context);
+  test("the cache: a crowd gives up after the work has timed out twice", async (context) => {
+    const recipe = await startRecipe(CACHED_RESULT, backend, context);
     recipe.holdWork();
 
-    context.expect(await recipe.fetchAsCrowd()).toContain("500 LockTimeoutError");
+    context.expect(await recipe.fetchAsCrowd()).toContain("500 SingleFlightError");
     await recipe.expectWithinLimit();
   });
 });

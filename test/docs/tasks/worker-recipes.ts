@@ -1,18 +1,16 @@
 /** The recipes that run in workerd, each followed by the application that calls it. */
 import { findSample } from "../../support/docs/samples.ts";
 
-const staleSample = findSample("stale-rates.ts");
-
-/** `/seed` caches "old" rates from two minutes ago. */
-export const STALE_RESULT: string = `${staleSample}
+/** `/seed` caches "old" rates, and makes every result stale until `/restore`. */
+export const CACHED_RESULT: string = `${findSample("rates.ts").replace('keep: "1m"', "keep")}
 const fetchRates = (_currency, { signal }) => callTest("work", { signal });
+let keep = "1m";
 
-async function handleRequest(request, ctx) {
-  const currency = "EUR";
-  if (!request.url.endsWith("/seed")) return new Response(await getRates(currency, locks, ctx));
+async function handleRequest({ url }) {
+  if (url.endsWith("/")) return new Response(await getRates("EUR"));
 
-  const stale = { rates: "old", time: Date.now() - 120_000 };
-  await singleFlight(locks, ${/`rates:.*`/.exec(staleSample)?.[0]}, { keep: "1h" }, () => stale);
+  keep = url.endsWith("/seed") ? "0ms" : "1m";
+  if (url.endsWith("/seed")) await cached(locks, ratesName("EUR"), { keep: "1h" }, () => "old");
   return new Response();
 }`;
 

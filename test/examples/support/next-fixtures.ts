@@ -85,9 +85,24 @@ export async function POST(request: Request): Promise<Response> {
   });
 }`;
 
+/** Every result is stale immediately. */
+const PRODUCT = `// app/product/[id]/route.ts
+import { cached } from "holdfast/single-flight";
+import { notFound } from "next/navigation";
+import { getLocks } from "../../locks";
+export async function GET(_request: Request, { params }: { params: Promise<{ id: string }> }): Promise<Response> {
+  const { id } = await params;
+  const product = await cached(getLocks(), "product:" + id, { keep: "0ms", stale: "1h" }, async () => {
+    const response = await fetch(process.env.SHOP_URL + "/" + id, { method: "POST" });
+    return response.ok ? response.text() : notFound();
+  });
+  return new Response(product);
+}`;
+
 /** Adds a page, route handlers and middleware that lock, including two that use `globalThis`. */
 export function addEntryPoints(folder: string): void {
   addFiles(folder, [CALL, PAGE, ROUTE, MIDDLEWARE, GLOBAL_LOCKS, GLOBAL_REPORT, GLOBAL_PAGE, GLOBAL_ROUTE, STREAM]);
+  addFiles(folder, [PRODUCT]);
 }
 
 /** Holds a lock for longer than its TTL, and counts the requests that it passes to Next.js's `fetch`. */
@@ -115,19 +130,28 @@ export async function GET(): Promise<Response> {
 
 /** What docs/platforms/nextjs.md advises for a page with `revalidate`. */
 const REVALIDATED_PAGE = `// app/cached-report/page.tsx
-import { singleFlight } from "holdfast/single-flight";
+import { cached } from "holdfast/single-flight";
 import { unstable_cache } from "next/cache";
 import { getLocks } from "../locks";
 import { buildReport } from "../shop";
 export const revalidate = 60;
-const compute = () => singleFlight(getLocks(), "cached-report", { keep: "1m" }, buildReport);
+const build = () => buildReport({ signal: AbortSignal.timeout(30_000) });
+const compute = () => cached(getLocks(), "cached-report", { keep: "1m" }, build);
 const getReport = unstable_cache(compute, ["report"], { revalidate });
 export default async function Page() {
   return <p>{await getReport()}</p>;
 }`;
 
-/** Turns `cacheComponents` off, and adds a page with `revalidate` and a route in which Next.js caches every `fetch`. */
+/** A copy of that page which is only rendered on demand, and gets its report with this expression. */
+function createOnDemandPage(folder: string, report: string): string {
+  const page = REVALIDATED_PAGE.replace("app/cached-report", `app/${folder}/[id]`).replaceAll('"../', '"../../');
+  return `${page.replace("await getReport()", report).replace('["report"]', `["${folder}"]`)}
+export const generateStaticParams = () => [];`;
+}
+
+/** Turns `cacheComponents` off, and adds pages with `revalidate` and a route in which Next.js caches every `fetch`. */
 export function addCachedRoutes(folder: string): void {
   const config = "// next.config.mjs\nexport default { experimental: { agentUpgrade: false } };";
-  addFiles(folder, [config, CACHED, REVALIDATED_PAGE]);
+  const onDemand = [createOnDemandPage("wrapped", "await getReport()"), createOnDemandPage("bare", "await compute()")];
+  addFiles(folder, [config, CACHED, REVALIDATED_PAGE, ...onDemand]);
 }

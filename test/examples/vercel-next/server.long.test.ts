@@ -83,13 +83,28 @@ test("when the holder is killed during 15 s of work, another instance serves its
   expect(await action(other)).toContain("Already syncing");
   killed.kill("SIGKILL");
   const pages = await Promise.all([page(other), page(other), page(other)]);
-  // The route does not wait, but the page has outlasted the TTL of both locks.
-  expect(await route(other)).toBe("Synced\n");
+  // The route does not wait for its lock to expire.
+  await expect.poll(() => route(other), { timeout: 60_000, interval: 1000 }).toBe("Synced\n");
   for (const html of pages) expect(html).toMatch(/Loading.*42 orders/s);
   expect(shop.calls.map(({ path }) => path).sort()).toEqual(["/report", "/report", "/sync", "/sync"]);
 });
 
-test("while Redis is unavailable each example reports it and does no work, then recovers", LONG, async () => {
+test("a stale page is refreshed after its response, and every caller of a missing one gets a 404", LONG, async () => {
+  let version = 0;
+  const shop = await startMockService(({ path }) =>
+    sleep(100, path === "/missing" ? { status: 404, body: "" } : { body: `version ${++version}` }),
+  );
+  const { url } = await instance({ SHOP_URL: shop.url });
+
+  expect(await textOf(`${url}/product/1`)).toBe("version 1");
+  expect(await textOf(`${url}/product/1`)).toBe("version 1");
+  await expect.poll(() => textOf(`${url}/product/1`)).not.toBe("version 1");
+
+  const responses = await Promise.all(Array.from({ length: 20 }, () => fetch(`${url}/product/missing`)));
+  expect(responses.map(({ status }) => status)).toEqual(Array(20).fill(404));
+});
+
+test("while Redis is unavailable the page still renders, and the locks report it until it recovers", LONG, async () => {
   await app.redis.send("FLUSHALL");
   let away = true;
   const gateway = await startMockService(async ({ body, headers }) => {
@@ -103,24 +118,24 @@ test("while Redis is unavailable each example reports it and does no work, then 
   });
   const shop = await startMockService(() => ({ body: "42 orders" }));
   const service = await instance({ SHOP_URL: shop.url, UPSTASH_REDIS_REST_URL: gateway.url });
-  for (const text of await Promise.all([page(service), route(service), action(service)]))
-    expect(text).toContain("Try again later");
+  for (const text of await Promise.all([route(service), action(service)])) expect(text).toContain("Try again later");
   expect(shop.calls).toEqual([]);
-  away = false;
   expect(await page(service)).toContain("42 orders");
+  away = false;
   expect(await action(service)).toContain("Synced");
 });
 
-test("while Upstash is down, the example responds with 503 long before its wait ends", LONG, async () => {
+test("while Upstash is down, the example generates its summary without the cache", LONG, async () => {
   const gateway = await startMockService(() => ({ status: 502, body: "Bad gateway" }));
-  const { url } = await instance({ UPSTASH_REDIS_REST_URL: gateway.url });
+  const summarizer = await startMockService(() => ({ body: "A summary" }));
+  const { url } = await instance({ UPSTASH_REDIS_REST_URL: gateway.url, SUMMARIZER_URL: summarizer.url });
 
   const response = await fetch(`${url}/api/articles/3/summary`, {
     method: "POST",
     signal: AbortSignal.timeout(45_000),
   });
 
-  expect(response.status).toBe(503);
+  expect(await response.json()).toEqual({ summary: "A summary", made: true });
 });
 
 test("without connection() the build fails with the message that the docs quote", LONG, async () => {
@@ -148,6 +163,16 @@ describe("without cacheComponents", () => {
     expect(routes["/cached-report"]).toMatchObject({ initialRevalidateSeconds: 60 });
     expect(built("server/app/cached-report.html")).toContain("42 orders");
     expect(cached.rest.requests.splice(0)).not.toEqual([]);
+  });
+
+  test("with an empty generateStaticParams, such a page only renders with unstable_cache", LONG, async () => {
+    const shop = await startMockService(() => ({ body: "42 orders" }));
+    const env = { ...QUIET, ...cached.upstash, SHOP_URL: shop.url };
+    const { url } = await startService(cached.folder, next("start", "--hostname", "127.0.0.1"), env);
+
+    expect(await textOf(`${url}/wrapped/1`)).toContain("42 orders");
+    expect((await fetch(`${url}/bare/1`)).status).toBe(500);
+    cached.rest.requests.length = 0;
   });
 
   test('with fetchCache = "force-cache", every renewal and poll reaches the server', LONG, async () => {

@@ -1,15 +1,7 @@
-import { isLockError } from "holdfast";
-import { singleFlight } from "holdfast/single-flight";
+import { cached } from "holdfast/single-flight";
 import { getLocks } from "../../../../../lib/locks";
 import { canRead } from "./access";
 import { summarize } from "./summarize";
-
-const options = {
-  keep: "1h",
-  wait: "1m",
-  maxHold: "2m", // Aborts a model call that hangs.
-  maxOutage: "5s", // Otherwise, an outage holds each reader for all of `wait`.
-};
 
 export async function POST(
   request: Request,
@@ -24,24 +16,12 @@ export async function POST(
   if (!(await canRead(request, id)))
     return Response.json({ error: "members only" }, { status: 403 });
 
-  try {
-    let made = false;
-    const summary = await singleFlight(
-      getLocks(),
-      // Add anything else that the summary depends on, such as a language.
-      `summary:${id}`,
-      options,
-      ({ signal }) => {
-        made = true;
-        return summarize(id, signal);
-      },
-    );
-    return Response.json({ summary, made });
-  } catch (error) {
-    if (!isLockError(error)) throw error;
-    return Response.json(
-      { error: "try again later" },
-      { status: 503, headers: { "retry-after": "5" } },
-    );
-  }
+  let made = false;
+  // Add anything else that the summary depends on, such as a language.
+  const name = `summary:${id}`;
+  const summary = await cached(getLocks(), name, { keep: "1h" }, () => {
+    made = true;
+    return summarize(id);
+  });
+  return Response.json({ summary, made });
 }
