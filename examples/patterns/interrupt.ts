@@ -65,6 +65,7 @@ export async function interruptSignal(
  * Runs `work` until it finishes or another caller interrupts it. The lock
  * is held until `work` returns, so it can still save its progress, without
  * passing the aborted signal. Rejects if that save fails or the lock is lost.
+ * For work beyond 15 minutes, pass `locks.withOptions({ maxHold: "6h" })`.
  */
 export async function runUntilInterrupted(
   locks: Locks,

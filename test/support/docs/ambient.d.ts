@@ -103,4 +103,8 @@ declare global {
   function saveChat(id: string, messages: import("ai").UIMessage[]): Promise<void>;
   function streamCsv(id: number, work: Work): ReadableStream<Uint8Array<ArrayBuffer>>;
   function syncShop(shop: number, work: Work): Promise<void>;
+  function getNewestVersion(site: string): Promise<string>;
+  function getLiveVersion(site: string): Promise<string>;
+  function buildSite(site: string, version: string, work: Work): Promise<void>;
+  function publishSite(site: string, version: string): Promise<void>;
 }
