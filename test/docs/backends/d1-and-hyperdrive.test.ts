@@ -93,9 +93,11 @@ export default {
     const locks = createLocks(database(env.DB), { wait: "10m", retry: { min: 5, max: 5 }, waitUntil });
     const lease = await locks.acquire("held", { ttl: "10m" });
     const waitFor = (maxAttempts, fair) => count(() => locks.acquire("held", { maxAttempts, fair }).catch(() => {}));
-    await locks.request("free", () => {});
+    const countList = (names) => count(() => locks.request(names, () => {}));
+    await locks.request(["free", "a", "b"], () => {});
     return Response.json({
       uncontended: await count(() => locks.request("free", () => {})),
+      nameOfList: (await countList(["free", "a", "b"])) / 3,
       renewal: await count(() => lease.extend("20m")),
       poll: (await waitFor(6)) - (await waitFor(5)),
       queuedPoll: (await waitFor(6, true)) - (await waitFor(5, true)),
@@ -105,7 +107,7 @@ export default {
 
 test("a lock on D1 takes the documented number of queries", async () => {
   const { fetchText } = await startSample(COUNTS_QUERIES);
-  expect(await fetchText("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1,"queuedPoll":2}');
+  expect(await fetchText("/")).toBe('200 {"uncontended":3,"nameOfList":5,"renewal":2,"poll":1,"queuedPoll":2}');
 });
 
 // With the earlier date, timers lack the `unref` that pg calls for `allowExitOnIdle`.

@@ -243,6 +243,13 @@ const COMMON_CALLS = [
   "`runScheduled` that finds its run, or `lastRun`",
 ];
 
+test("a list of names costs the same with fence: false", async () => {
+  const rest = upstash({ url: server.url, token: server.token });
+  const lockList = (fence: boolean) => counted((locks, name) => locks.request(listOf(name, 2), { fence }, done));
+
+  expect(await lockList(false)(rest, "unfenced list")).toEqual(await lockList(true)(rest, "fenced list"));
+});
+
 test("each method costs what the manual says", { timeout: 120_000 }, async () => {
   const rest = upstash({ url: server.url, token: server.token });
   const [common, others]: [string[][], string[][]] = [[], []];

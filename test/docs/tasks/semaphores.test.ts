@@ -48,6 +48,19 @@ describe.each([
     await app.clock.advance(5 * MINUTE);
     expect([work.calls.length, work.mostAtOnce]).toEqual([26, 5]);
   });
+
+  test("an urgent call that skips the outer permit overtakes a backlog", async () => {
+    const app = new SimulatedApp({ wakeups });
+    const work = service(app, { ms: 10_000 });
+    const ordinary = sample("ownLimit").replace("limit: 2", "limit: 5");
+    for (let count = 0; count < 30; count++) await app.run(ordinary, { sendReport: work.call }, 10);
+
+    await app.run('await locks.request("exports", { limit: 5, wait: "5m" }, () => call("urgent"));', work, 2 * MINUTE);
+
+    expect(work.calls.indexOf("urgent")).toBeGreaterThanOrEqual(5);
+    expect(work.calls.indexOf("urgent")).toBeLessThan(10);
+    expect([work.calls.length, work.mostAtOnce]).toEqual([31, 5]);
+  });
 });
 
 test("the rate limit holds in every minute across all callers", async () => {

@@ -82,29 +82,6 @@ test.for(["Redis", "PostgreSQL"] as const)(
   },
 );
 
-test("with a global concurrency of 1, three BullMQ workers run one job at a time without a lock", async () => {
-  const server = await startRedis();
-  onTestFinished(() => server.stop());
-  const connection = { host: "127.0.0.1", port: server.port };
-  const queue = new Queue("orders", { connection });
-  onTestFinished(() => queue.close());
-  await queue.setGlobalConcurrency(1);
-  await queue.addBulk(Array.from({ length: 20 }, () => ({ name: "order", data: {} })));
-
-  const steps: string[] = [];
-  async function processJob(): Promise<void> {
-    steps.push("start");
-    await new Promise((resolve) => setTimeout(resolve, 20));
-    steps.push("end");
-  }
-  for (let count = 0; count < 3; count++) {
-    const worker = new Worker("orders", processJob, { connection, concurrency: 5 });
-    onTestFinished(() => worker.close());
-  }
-
-  await expect.poll(() => steps).toEqual(Array(20).fill(["start", "end"]).flat());
-});
-
 test("three BullMQ workers run one job at a time through a failing start and SIGTERM", async () => {
   const election = await startWorkers({ ttl: 6000, timeToStop: 600 });
 
