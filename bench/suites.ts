@@ -1,4 +1,5 @@
 import { busySuite } from "./busy/suite.ts";
+import { cacheSuite } from "./cache/suite.ts";
 import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
 import { isolateSuite } from "./isolate/suite.ts";
@@ -28,6 +29,7 @@ export const WORKLOADS: readonly Suite[] = [
   processesSuite,
   waitersSuite,
   flightSuite,
+  cacheSuite,
   schedulesSuite,
   coldSuite,
   manyRestSuite,
