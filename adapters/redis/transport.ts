@@ -67,8 +67,9 @@ export function createRedisSenders(client: object, send: SendCommand): Senders {
   };
 }
 
-/** An entry of the response to CLUSTER SLOTS. */
-export type SlotRange = [first: number, last: number, primary: [host: string, port: number, id: string]];
+/** An entry of the response to CLUSTER SLOTS. A node that was removed from its cluster, but still runs, has none. */
+export type SlotRange = [first: number, last: number, primary: SlotNode, ...replicas: SlotNode[]];
+export type SlotNode = [host: string, port: number, id: string];
 
 /**
  * Returns the transports for a cluster's primaries. An unconnected client knows none, so it gets one that always fails.

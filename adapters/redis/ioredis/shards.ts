@@ -64,6 +64,9 @@ function createShardTransport(cluster: Cluster, shard: Shard): Transport {
   });
 }
 
+/** It only fails one attempt, and the next one asks another random node. */
+const removedNodeError = () => new Error("the client has asked a node that is no longer in the cluster");
+
 /** An idle client does not learn of a new shard by itself. */
 export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
   if (cluster.status === "end" || !hasSlotMap(cluster)) return;
@@ -72,11 +75,15 @@ export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
 
   // Ask first, because a reload opens a connection, which a full server refuses and a hung replica delays.
   const ranges = (await cluster.call("CLUSTER", "SLOTS")) as SlotRange[];
+  if (ranges.length === 0) throw removedNodeError();
+
   const known = new Set(listShards(cluster).map(({ address }) => address));
   if (ranges.every(([_first, _last, [host, port]]) => known.has(`${host}:${port}`))) return;
 
   const error = await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
   if (error) throw error;
+  // A reload from a removed node keeps the old slots, and drops every connection.
+  if (cluster.nodes("master").length === 0) throw removedNodeError();
 }
 
 /** Returns one transport for each shard. */

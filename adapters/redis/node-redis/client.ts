@@ -24,6 +24,8 @@ export interface NodeRedisCluster {
   masters: {
     /** The node's ID, which can be any string. */
     id: string;
+    /** The host and port that the node announces. */
+    address?: string;
   }[];
   /** Returns the client for a primary node, or a promise of it. */
   // biome-ignore lint/suspicious/noExplicitAny: the types of a node and of its client depend on the cluster's modules

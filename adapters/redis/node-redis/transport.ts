@@ -6,7 +6,7 @@ import type { SendCommand } from "../../support/command.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError, translateRedirection } from "../errors.ts";
 import { withReplicas } from "../replicas.ts";
-import { createRedisTransport, primariesOrPlaceholder, type SlotRange } from "../transport.ts";
+import { createRedisTransport, primariesOrPlaceholder, type SlotNode, type SlotRange } from "../transport.ts";
 import {
   type AnyNodeRedisClient,
   isCluster,
@@ -48,15 +48,24 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
       ),
     // node-redis has no public way to reload its slots.
     async refreshNodes() {
-      const [node] = cluster.masters;
-      const ranges = (node ? await sendTo(node, ["CLUSTER", "SLOTS"]) : []) as SlotRange[];
-      const primaries = new Set(ranges.map(([_first, _last, [_host, _port, id]]) => id));
-      if (primaries.size <= cluster.masters.length) return;
+      const replies = await Promise.all(cluster.masters.map((node) => sendTo(node, ["CLUSTER", "SLOTS"])));
+      if (replies.length === 0 || knowsEveryShard(cluster, replies.flat() as SlotRange[])) return;
 
       const details = { definitive: true, hint: "Connect a new client to list its locks" };
       throw new AdapterError("the cluster has a shard that this client has not discovered", details);
     },
   };
+}
+
+/** A known node may have become a replica in a failover, or have a new ID, and still has its shard's keys. */
+function knowsEveryShard({ masters }: NodeRedisCluster, ranges: SlotRange[]): boolean {
+  const known = new Set(masters.flatMap(({ id, address }) => [id, address]));
+  const isKnown = ([host, port, id]: SlotNode) => known.has(id) || known.has(`${host}:${port}`);
+  const primaryOf = ([_first, _last, [_host, _port, id]]: SlotRange) => id;
+
+  // The nodes learn of a replica at different times, so one response that lists it is enough.
+  const reachable = new Set(ranges.filter(([_first, _last, ...nodes]) => nodes.some(isKnown)).map(primaryOf));
+  return reachable.size > 0 && ranges.every((range) => reachable.has(primaryOf(range)));
 }
 
 /** Rejects commands while the client is closed, because some kinds of client would fail with a misleading error. */

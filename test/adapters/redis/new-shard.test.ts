@@ -1,8 +1,8 @@
-// A Cluster gains a shard while a client is idle, as that of an admin route is.
+// A Cluster gains a shard, or replaces one, while a client is idle, as that of an admin route is.
 import { Cluster } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis5";
 import { createCluster } from "redis";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
@@ -28,10 +28,14 @@ function waitForInfo({ url }: RedisServer, text: string): Promise<unknown> {
   return until(async () => (await sendOnce(url, "CLUSTER", "INFO")).includes(text), `${url} lacks ${text}`);
 }
 
-async function startOnlyShard(): Promise<RedisServer> {
-  const node = await startNode();
+async function assignAllSlots(node: RedisServer): Promise<void> {
   await sendOnce(node.url, "CLUSTER", "ADDSLOTS", ...Array.from({ length: 16_384 }, (_, slot) => `${slot}`));
   await waitForInfo(node, "state:ok");
+}
+
+async function startOnlyShard(): Promise<RedisServer> {
+  const node = await startNode();
+  await assignAllSlots(node);
   return node;
 }
 
@@ -47,15 +51,17 @@ async function connectNodeRedis({ url }: RedisServer): Promise<Transport> {
   return nodeRedis(cluster);
 }
 
-async function addShardFor(key: string, old: RedisServer): Promise<void> {
+async function addShardFor(key: string, ...members: RedisServer[]): Promise<RedisServer> {
   const added = await startNode();
-  await sendOnce(old.url, "CLUSTER", "MEET", added.host, `${added.port}`);
+  const nodes = [added, ...members];
+  for (const { url } of members) await sendOnce(url, "CLUSTER", "MEET", added.host, `${added.port}`);
   await waitForInfo(added, "state:ok");
-  await waitForInfo(old, "known_nodes:2");
+  for (const node of nodes) await waitForInfo(node, `known_nodes:${nodes.length}`);
 
   const id = await sendOnce(added.url, "CLUSTER", "MYID");
   await sendOnce(added.url, "CLUSTER", "BUMPEPOCH");
-  for (const { url } of [added, old]) await sendOnce(url, "CLUSTER", "SETSLOT", `${slotOf(key)}`, "NODE", id);
+  for (const { url } of nodes) await sendOnce(url, "CLUSTER", "SETSLOT", `${slotOf(key)}`, "NODE", id);
+  return added;
 }
 
 beforeAll(async () => {
@@ -95,6 +101,68 @@ test.for([
   await locks.acquire("held");
 
   await sendOnce(node.url, "CONFIG", "SET", "maxclients", "1");
+
+  expect(await listLockNames(locks)).toEqual(["held"]);
+});
+
+describe.for([
+  { fate: "is still a member", isRemoved: false },
+  { fate: "was removed, and still runs", isRemoved: true },
+])("if the node of a replaced shard $fate", ({ isRemoved }) => {
+  // ioredis asks a random node.
+  const IOREDIS_CLIENTS = [Cluster5, Cluster].flatMap((Client) => Array(8).fill(Client));
+  let viaIoredis: Transport[];
+  let viaNodeRedis: Transport;
+
+  beforeAll(async () => {
+    const kept = await startOnlyShard();
+    const replaced = await addShardFor("lock:moved", kept);
+    // Otherwise, it would become a replica when it loses its last slot.
+    await sendOnce(replaced.url, "CONFIG", "SET", "cluster-allow-replica-migration", "no");
+    viaIoredis = await Promise.all(IOREDIS_CLIENTS.map((Client) => connectIoredis(Client, kept)));
+    viaNodeRedis = await connectNodeRedis(kept);
+
+    const successor = await addShardFor("lock:moved", kept, replaced);
+    await addShardFor("lock:new", kept, replaced, successor);
+    if (isRemoved) await sendOnce(replaced.url, "CLUSTER", "RESET", "SOFT");
+    const locks = stack.use(createLocks(await connectIoredis(Cluster, kept), { ttl: "10m" }));
+    for (const name of ["moved", "new"]) await locks.acquire(name);
+  });
+
+  test("list() on ioredis includes the new shards, or rejects", async () => {
+    const list = (transport: Transport) => listLockNames(createLocks(transport)).catch(({ code }) => code);
+
+    const outcomes = await Promise.all(viaIoredis.map(list));
+
+    for (const each of outcomes) expect(each).toBeOneOf([["moved", "new"], "BACKEND"]);
+    expect(outcomes).toContainEqual(["moved", "new"]);
+  });
+
+  test("list() on node-redis rejects", async () => {
+    const locks = createLocks(viaNodeRedis);
+
+    const { message } = await failsWith("BACKEND", listLockNames(locks));
+
+    expect(message).toMatch(/has not discovered.* Connect a new client/);
+  });
+});
+
+test("list() on node-redis rejects if its only node was removed", async () => {
+  const node = await startOnlyShard();
+  const locks = createLocks(await connectNodeRedis(node));
+
+  await sendOnce(node.url, "CLUSTER", "RESET", "SOFT");
+
+  await failsWith("BACKEND", listLockNames(locks));
+});
+
+test("list() on node-redis accepts a cluster that was created again at the same address", async () => {
+  const node = await startOnlyShard();
+  await using locks = createLocks(await connectNodeRedis(node));
+
+  await sendOnce(node.url, "CLUSTER", "RESET", "HARD");
+  await assignAllSlots(node);
+  await locks.acquire("held");
 
   expect(await listLockNames(locks)).toEqual(["held"]);
 });
