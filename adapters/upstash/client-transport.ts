@@ -95,7 +95,7 @@ function explainPipelineError(error: unknown, args: string[]): never {
   }
 
   // The client drops the status of a response without Upstash's JSON.
-  if (/^(Unable to parse response body|undefined, command was)/.test(message)) {
+  if (/^(Unable to parse response body|undefined, )/.test(message)) {
     throw new AdapterError(message, { hint: "Upstash or a gateway is unavailable, unless the URL is wrong" });
   }
 

@@ -48,6 +48,22 @@ describe.for([
   });
 });
 
+test("HTTP 530, which a Worker gets for an unknown host, points at the URL", async () => {
+  const { message } = await failAttempt(upstash({ url, token, fetch: responding(530, "error code: 1016") }));
+
+  expect(message).toMatch(/HTTP 530.*URL/);
+  expect(message).not.toMatch(/unavailable|later/);
+});
+
+test("an @upstash/redis client's error for a gateway's JSON is recognized by its start", async () => {
+  const reject = () => Promise.reject(new Error("undefined, some other text"));
+  const client = { set: reject, eval: reject };
+
+  const { message } = await failAttempt(upstash(client));
+
+  expect(message).toContain("Upstash or a gateway is unavailable");
+});
+
 test("Upstash's own server error is not blamed on the URL either", async () => {
   const { message } = await failAttempt(upstash({ url, token, fetch: responding(500, '{"error":"Sorry"}') }));
 
