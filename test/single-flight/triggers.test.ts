@@ -82,7 +82,7 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
     const failing = { fresh: false, onFailure: "fail" } as const;
     const first = trigger(instances[0], failing);
     await clock.advance(500);
-    const waiter = trigger(instances[1], { ...failing, fair: false, retry: () => 4000 });
+    const waiter = trigger(instances[1].withOptions({ fair: false }), { ...failing, retry: () => 4000 });
     await clock.runUntilSettled(first);
 
     const later = trigger(instances[2], { ...failing, ...laterOptions }, laterOptions.keep === 0 ? () => 2 : work);

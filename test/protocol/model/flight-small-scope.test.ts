@@ -113,7 +113,7 @@ function execute(world: World, args: string[], script: ScriptPort): string[] {
   world.executed++;
   data.time = () => 1_800_000_000_000_000 + world.executed;
   for (const [key, value] of Object.entries(world.stored)) data.set(key, value, LIFE);
-  const reply = script(data, script === PORTS.release ? KEYS.slice(0, 2) : [...KEYS], args) as unknown[];
+  const reply = script(data, script === PORTS.release ? [KEYS[0], KEYS[1]] : [...KEYS], args) as unknown[];
   world.stored = Object.fromEntries(data.keys().map((key) => [key, data.get(key) as string]));
   return reply.map(String);
 }
