@@ -1,8 +1,8 @@
 // Clients can be configured to return rows as arrays, rename columns or convert values. A row that we misread would make
 // a held lock look free, so anything unexpected is an error.
 import { AdapterError } from "../../src/backend/adapter-error.ts";
-import type { Row, State } from "../engine/row.ts";
-import type { Outcome } from "../engine/store.ts";
+import type { Row, State } from "../row-store/row.ts";
+import type { Outcome } from "../row-store/store.ts";
 import { OMITTED_STATE } from "./dialect.ts";
 
 /** The statement may have been executed, so this error is not `definitive`. It still ends the wait. */

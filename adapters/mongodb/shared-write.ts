@@ -1,5 +1,5 @@
 // The `update` command that several steps share. See "Sharing in MongoDB" in docs/internals/row-stores.md.
-import type { Outcome, Write } from "../engine/store.ts";
+import type { Outcome, Write } from "../row-store/store.ts";
 import type { ClusterTime } from "./last-write.ts";
 
 /** A lock's new document, and the filter that the stored one must match. */

@@ -5,7 +5,7 @@ import { type Context, internalsOf } from "../core/context.ts";
 import { retryBriefly } from "../core/send/retry.ts";
 import type { History, Run } from "../protocol/history.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
-import { NewerHistory } from "./history-flight.ts";
+import { NewerHistory } from "./history-filter.ts";
 import { FIXED_OPTIONS } from "./job.ts";
 import { findLastStart, findOpenRun, readHistory } from "./runs.ts";
 

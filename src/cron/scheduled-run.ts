@@ -4,7 +4,7 @@ import type { Lease } from "../api/lease.ts";
 import { AdapterError } from "../backend/adapter-error.ts";
 import { backendError } from "../backend/backend-error.ts";
 import { classify } from "../backend/failures.ts";
-import type { Attempt, AttemptRequest, Caller, Granted, ResultToStore, Served, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Caller, Granted, ResultToStore } from "../backend/store.ts";
 import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
@@ -16,10 +16,10 @@ import type { ReleaseTerms } from "../core/hold/release.ts";
 import { keepAlive } from "../core/keep-alive.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
-import { ANY_RESULT } from "../single-flight/flight.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
-import { type ResultStore, reportRefusal } from "../single-flight/result-store.ts";
-import { AnyResult, NewerHistory } from "./history-flight.ts";
+import { ANY_RESULT } from "../single-flight/result-filter.ts";
+import { type ResultStore, reportRefusal, type Served } from "../single-flight/result-store.ts";
+import { AnyResult, NewerHistory } from "./history-filter.ts";
 import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
 import { confirmSlowRun } from "./job-state.ts";
 import type { Occasion } from "./occasion.ts";
@@ -75,7 +75,7 @@ export class ScheduledRun {
   readonly #listeners: Listeners;
   readonly #flight = new NewerHistory();
   readonly #results: ResultStore;
-  readonly #acquisition: Acquisition;
+  readonly #acquisition: Acquisition<Served>;
   readonly #guard: StopGuard;
   /** When `wait` runs out, on the wall clock. */
   readonly #waitEndsAt: number;
@@ -103,8 +103,8 @@ export class ScheduledRun {
     this.#results = openResultStore(context, this.#flight);
 
     const settings = { ...job.settings, wait: occasion.wait, signal: undefined };
-    const beginWait = (caller: Caller) => this.#beginWait(caller);
-    this.#acquisition = new Acquisition(context, keys, settings, { beginWait });
+    const createStrategy = (caller: Caller) => this.#createStrategy(caller);
+    this.#acquisition = new Acquisition(context, keys, settings, { createStrategy });
     this.#guard = new StopGuard(job, this.#acquisition);
   }
 
@@ -196,8 +196,8 @@ export class ScheduledRun {
     else emitFailure(this.#context, this.#job, { during: "acquire", error, since });
   }
 
-  #beginWait(caller: Caller): StoreWait {
-    const lock = this.#results.begin(caller);
+  #createStrategy(caller: Caller): AcquireStrategy<Served> {
+    const lock = this.#results.createStrategy(caller);
     return {
       ...(lock.tag !== undefined && { tag: lock.tag }),
       attempt: (request) => this.#attempt(request, lock).finally(this.#listeners.onAttempted),
@@ -205,7 +205,7 @@ export class ScheduledRun {
     };
   }
 
-  async #attempt(request: AttemptRequest, lock: StoreWait): Promise<Attempt> {
+  async #attempt(request: AttemptRequest, lock: AcquireStrategy<Served>): Promise<Attempt<Served>> {
     const { schedule } = this.#acquisition;
     // Polling at every expiry of a renewed lock would undo the backoff.
     const wantsTimeLeft = schedule.attempts === 1;
@@ -216,7 +216,7 @@ export class ScheduledRun {
     const { isNew, isLate } = this.#occasion.schedule ?? {};
     if ((isNew || isLate) && this.#history === NO_RUNS) {
       const stored = await this.#results.read(request.claim, request.send);
-      if (!this.#learnHistory(stored)) return { outcome: "served" };
+      if (!this.#learnHistory(stored)) return { outcome: "done" };
     }
 
     for (;;) {
@@ -224,7 +224,7 @@ export class ScheduledRun {
       // The last attempt of a wait only leaves time for one request.
       schedule.exemptAttempt();
       if (reply.outcome === "granted") return this.#storeStart(request, reply);
-      if (reply.outcome !== "served") return reply;
+      if (reply.outcome !== "done") return reply;
 
       if (!this.#learnHistory(reply)) return reply;
       // A quorum reads again after its grant, and gives the lock back if it finds a newer history.

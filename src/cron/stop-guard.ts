@@ -1,4 +1,5 @@
 import type { Timer } from "../api/clock.ts";
+import type { Done } from "../backend/store.ts";
 import type { Acquisition } from "../core/acquire/acquisition.ts";
 import { addCommitment } from "../core/commitment.ts";
 import { closedError } from "../core/context.ts";
@@ -11,13 +12,13 @@ import type { Job } from "./job.ts";
  */
 export class StopGuard {
   readonly #job: Job;
-  readonly #acquisition: Acquisition;
+  readonly #acquisition: Acquisition<Done>;
   #removeAbortListener: (() => void) | undefined;
   #endCommitment: (() => void) | undefined;
   #abortTimer: Timer | undefined;
 
   /** The acquisition must not have the job's signal. */
-  constructor(job: Job, acquisition: Acquisition) {
+  constructor(job: Job, acquisition: Acquisition<Done>) {
     this.#job = job;
     this.#acquisition = acquisition;
   }

@@ -40,7 +40,7 @@ export async function campaign(context: Context, candidate: Candidate): Promise<
     });
     hasJoined = true;
 
-    if (grant?.outcome === "granted") await serveTerm(context, Hold.granted(context, acquisition, grant), candidate);
+    if (grant) await serveTerm(context, Hold.granted(context, acquisition, grant), candidate);
     await pauseUnlessAborted(context.clock, rejoinDelay, leave);
   }
 }

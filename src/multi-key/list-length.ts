@@ -1,7 +1,7 @@
 import type { Context } from "../core/context.ts";
 import type { Settings } from "../core/settings.ts";
 import { MAX_LIST_LENGTH } from "../protocol/list-scripts.ts";
-import type { BackendStore } from "../store/backend-store.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 
 /** How long all calls take their names one by one after a backend has mishandled a list, in milliseconds. */
 const DISTRUST_DURATION = 60_000;
@@ -10,12 +10,12 @@ const DISTRUST_DURATION = 60_000;
 export class ListLength {
   current: number;
   readonly #context: Context;
-  readonly #store: BackendStore;
+  readonly #store: SingleBackendStore;
 
   constructor(context: Context, { steal }: Settings) {
     this.#context = context;
     // `createLocks` rejects multi-key locks on a quorum.
-    this.#store = context.store as BackendStore;
+    this.#store = context.store as SingleBackendStore;
 
     const { transport, oneByOneUntil } = this.#store;
     const canProveGrant = typeof transport.getMany === "function" && !transport.nodes;

@@ -1,12 +1,12 @@
 import type { Context } from "../core/context.ts";
 import type { QuorumStore } from "../quorum/quorum-store.ts";
-import type { BackendStore } from "../store/backend-store.ts";
-import type { Flight } from "./flight.ts";
-import { QuorumFlight } from "./quorum-flight.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
+import { QuorumResultStore } from "./quorum-result-store.ts";
+import type { ResultFilter } from "./result-filter.ts";
 import type { ResultStore } from "./result-store.ts";
-import { ServerFlight } from "./server-flight.ts";
+import { SingleBackendResultStore } from "./single-backend-result-store.ts";
 
-export function openResultStore({ store }: Context, flight: Flight): ResultStore {
-  if (store.servers) return new QuorumFlight(store as QuorumStore, flight);
-  return new ServerFlight(store as BackendStore, flight);
+export function openResultStore({ store }: Context, flight: ResultFilter): ResultStore {
+  if (store.servers) return new QuorumResultStore(store as QuorumStore, flight);
+  return new SingleBackendResultStore(store as SingleBackendStore, flight);
 }

@@ -2,18 +2,24 @@
 // scheduled runs are both built on this.
 import { backendError } from "../backend/backend-error.ts";
 import type { Failure } from "../backend/failures.ts";
-import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Caller, Claim, Done, LockTarget, ResultToStore, SendRequest } from "../backend/store.ts";
 import type { Context } from "../core/context.ts";
 import type { HeldLock } from "../core/hold/held-lock.ts";
 import type { ReleaseTerms } from "../core/hold/release.ts";
+
+/** The wait has ended with a result, or without one, with a failure or the last fencing token. */
+export interface Served extends Done {
+  fence?: number | undefined;
+  result?: string | undefined;
+}
 
 export interface ResultStore {
   /** Whether the script that grants the lock also reads the result, so that a grant rules out an acceptable one. */
   readonly readsWithGrant: boolean;
   /** Whether the script that releases the lock also stores the result, so that only the release can confirm it. */
   readonly storesWithRelease: boolean;
-  /** Begins a wait that is served a result which the flight accepts, or else acquires the lock. */
-  begin(caller: Caller): StoreWait;
+  /** The wait is served a result which the flight accepts, or else acquires the lock. */
+  createStrategy(caller: Caller): AcquireStrategy<Served>;
   /** Reads a result which the flight accepts, without acquiring the lock. */
   read(target: LockTarget, send: SendRequest): Promise<Served | undefined>;
   /**

@@ -2,7 +2,7 @@
 // expressions, and `now` is in milliseconds. The receipts are the first entry, and contain no quote, comma or bracket.
 
 import { FULL_RECEIPTS_LENGTH, RECEIPT_TTL } from "../../../src/protocol/formats.ts";
-import { RECEIPTS_PREFIX } from "../../engine/draft.ts";
+import { RECEIPTS_PREFIX } from "../../row-store/draft.ts";
 
 const hasReceipts = (state: string): string => `starts_with(${state}, '{"${RECEIPTS_PREFIX}":')`;
 

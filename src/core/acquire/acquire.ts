@@ -1,7 +1,7 @@
 // The three ways to acquire a lock. Each loop decides when to try again and how its call ends, and `Acquisition` makes
 // the attempts. Times are on the monotonic clock, and durations are in milliseconds.
 import type { Failure } from "../../backend/failures.ts";
-import type { Granted, Served } from "../../backend/store.ts";
+import type { Done, Granted } from "../../backend/store.ts";
 import { atLeastShortestDelay, backoff, DEFAULT_RETRY } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import { type Acquisition, type AttemptResult, isTokenSpent } from "./acquisition.ts";
@@ -13,17 +13,17 @@ const MAX_SPLIT_VOTES = 4;
 /** The backoff of a single attempt with `maxOutage`. It is steep, because a Worker can only send 50 requests. */
 const OUTAGE_RETRY = { min: 250, max: 30_000, factor: 2, jitter: 0.5 };
 
-/** Only a single-flight or multi-key call can be served. `undefined` means that `ifAvailable` is set and the lock is held. */
-type Ending = Granted | Served | undefined;
+/** `undefined` means that `ifAvailable` is set and the lock is held. */
+type Ending<End> = Granted | End | undefined;
 
-const isSuccess = (result: AttemptResult): result is Granted | Served =>
-  result.outcome === "granted" || result.outcome === "served";
+const isSuccess = <End extends Done>(result: AttemptResult<End>): result is Granted | End =>
+  result.outcome === "granted" || result.outcome === "done";
 
 const failureOf = (result: AttemptResult): Failure | undefined =>
   result.outcome === "failed" ? result.failure : undefined;
 
 /** A call with `skipIfHeld`, `ifAvailable` or `wait: 0` does not wait, and only retries a failure with a `maxOutage`. */
-export function acquire(acquisition: Acquisition): Promise<Ending> {
+export function acquire<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
   const { wait, schedule, settings } = acquisition;
   if (schedule.waits) return wait.run(() => waitForLock(acquisition));
   if (isRetriedSingleAttempt(settings)) return wait.run(() => tryThroughOutage(acquisition));
@@ -31,7 +31,7 @@ export function acquire(acquisition: Acquisition): Promise<Ending> {
 }
 
 /** Outlasts holders and outages, until `maxAttempts`, `wait` or `maxOutage` runs out. */
-async function waitForLock(acquisition: Acquisition): Promise<Ending> {
+async function waitForLock<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
   const { context, schedule, report } = acquisition;
   try {
     for (;;) {
@@ -55,7 +55,11 @@ async function waitForLock(acquisition: Acquisition): Promise<Ending> {
 }
 
 /** Sleeps until the next attempt, in the way that the last one calls for. */
-function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> | undefined {
+function sleepWhileWaiting(
+  acquisition: Acquisition<Done>,
+  result: AttemptResult,
+  now: number,
+): Promise<void> | undefined {
   acquisition.report.onRetry();
 
   // A spent token says nothing about the lock, so try a new one immediately.
@@ -67,7 +71,7 @@ function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult, now:
 
 /** Callers must not return to an overloaded backend together, and a notification must not wake them. */
 async function sleepInOverload(
-  { context, schedule, wait }: Acquisition,
+  { context, schedule, wait }: Acquisition<Done>,
   retryAfter: number,
   now: number,
 ): Promise<void> {
@@ -75,7 +79,7 @@ async function sleepInOverload(
 }
 
 /** Sleeps for one delay, or for several while this instance holds the lock itself. A notification ends the sleep. */
-async function sleepUntilPoll(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> {
+async function sleepUntilPoll(acquisition: Acquisition<Done>, result: AttemptResult, now: number): Promise<void> {
   const { context, schedule, wait } = acquisition;
   const jitter = chooseJitter(acquisition, now);
 
@@ -97,13 +101,13 @@ async function sleepUntilPoll(acquisition: Acquisition, result: AttemptResult, n
 }
 
 /** Callers that split a quorum's votes would do so again if they retried together. */
-function chooseJitter(acquisition: Acquisition, now: number): number {
+function chooseJitter(acquisition: Acquisition<Done>, now: number): number {
   const { context, schedule } = acquisition;
   return acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
 }
 
 /** The last attempt, and the one at the holder's expiry, are never later than this and never omitted. */
-function untilRequiredAttempt(acquisition: Acquisition, now: number): number {
+function untilRequiredAttempt(acquisition: Acquisition<Done>, now: number): number {
   const { schedule } = acquisition;
   // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
   const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? schedule.untilHolderExpires(now) : Infinity;
@@ -111,7 +115,7 @@ function untilRequiredAttempt(acquisition: Acquisition, now: number): number {
 }
 
 /** Returns whether the poll that is due now has to be sent. */
-function claimPoll(acquisition: Acquisition, result: AttemptResult, now: number): boolean {
+function claimPoll(acquisition: Acquisition<Done>, result: AttemptResult, now: number): boolean {
   if (!mayOmitPolls(acquisition, result)) return true;
 
   const { context, claim } = acquisition;
@@ -119,15 +123,15 @@ function claimPoll(acquisition: Acquisition, result: AttemptResult, now: number)
 }
 
 /** A caller that has chosen its own delays, or that counts requests or responses, gets every poll. */
-function mayOmitPolls({ settings }: Acquisition, result: AttemptResult): boolean {
+function mayOmitPolls({ settings }: Acquisition<Done>, result: AttemptResult): boolean {
   if (result.outcome !== "busy" || !result.isPlainPoll) return false;
   return settings.retry === DEFAULT_RETRY && settings.maxAttempts === Infinity && settings.maxOutage === undefined;
 }
 
 /** Accepts the first result, except that it repeats a quorum's split vote. */
-async function tryOnce(acquisition: Acquisition): Promise<Ending> {
+async function tryOnce<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
   const { schedule, report, wait } = acquisition;
-  let result: AttemptResult;
+  let result: AttemptResult<End>;
   try {
     for (let votes = 1; ; votes++) {
       result = await acquisition.attempt();
@@ -152,7 +156,7 @@ async function tryOnce(acquisition: Acquisition): Promise<Ending> {
 }
 
 /** Outlasts an outage of up to `maxOutage`, but never a holder or its guarded transaction. */
-async function tryThroughOutage(acquisition: Acquisition): Promise<Ending> {
+async function tryThroughOutage<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
   const { schedule, report } = acquisition;
   let splitVotes = 0;
   let mayFindOwnToken = false;
@@ -185,7 +189,7 @@ async function tryThroughOutage(acquisition: Acquisition): Promise<Ending> {
 }
 
 /** Rejects if `maxOutage` leaves no time for another attempt. */
-async function sleepInOutage(acquisition: Acquisition, result: AttemptResult, splitVotes: number): Promise<void> {
+async function sleepInOutage(acquisition: Acquisition<Done>, result: AttemptResult, splitVotes: number): Promise<void> {
   const { context, schedule, report, wait } = acquisition;
 
   let delay = delayBeforeNextVote(acquisition, result, splitVotes);
@@ -207,7 +211,7 @@ async function sleepInOutage(acquisition: Acquisition, result: AttemptResult, sp
 
 /** Returns `undefined` unless the votes were split, and another vote is worthwhile. */
 function delayBeforeNextVote(
-  { context, schedule }: Acquisition,
+  { context, schedule }: Acquisition<Done>,
   result: AttemptResult,
   splitVotes: number,
 ): number | undefined {

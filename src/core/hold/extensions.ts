@@ -2,7 +2,7 @@ import type { Claim, ExtendReply, OnLate } from "../../backend/store.ts";
 import type { Context } from "../context.ts";
 import type { LeaseDeadline } from "../deadline.ts";
 import { Cancellation, interruptedError } from "../send/cancellation.ts";
-import type { Pace } from "../send/late-responses.ts";
+import type { HedgedSender } from "../send/hedged-sender.ts";
 import { NO_RETRIES, type RetryLimits, withRetries } from "../send/retry.ts";
 import { RequestOrder } from "./request-order.ts";
 import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
@@ -13,7 +13,7 @@ interface Extendable {
   readonly fence: number | undefined;
   readonly ttl: number;
   readonly requests: RequestOrder;
-  readonly pace: Pace;
+  readonly pace: HedgedSender;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
   /** Whether the backend has confirmed the lock, and it has not ended since. */
   readonly isHeld: boolean;

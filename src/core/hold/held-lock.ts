@@ -6,7 +6,7 @@ import { ownerOf } from "../../protocol/token.ts";
 import type { Context, OwnLock } from "../context.ts";
 import { LeaseDeadline, minusDrift } from "../deadline.ts";
 import { printLine } from "../default-log.ts";
-import { Pace } from "../send/late-responses.ts";
+import { HedgedSender } from "../send/hedged-sender.ts";
 import type { Settings } from "../settings.ts";
 import { Extensions } from "./extensions.ts";
 import type { LeaseEvent } from "./lease-event.ts";
@@ -25,7 +25,7 @@ export interface Grant extends Pick<Granted, "fence" | "wasQueued" | "address"> 
   /** Set if other leases may have the same token. */
   isRestored?: boolean;
   /** The pace at which the lock was acquired. */
-  pace?: Pace | undefined;
+  pace?: HedgedSender | undefined;
   /** When the call that acquired it started, on the monotonic clock. */
   calledAt?: number | undefined;
 }
@@ -61,7 +61,7 @@ export class HeldLock implements OwnLock {
   readonly deadline: LeaseDeadline;
   /** The release follows the extensions, and continues at their pace. */
   readonly requests: RequestOrder;
-  readonly pace: Pace;
+  readonly pace: HedgedSender;
   /** The loss that the holder was told about. */
   loss: LockLostError | undefined;
   /** Why the lock itself has ended, in the "lost" state. */
@@ -96,7 +96,7 @@ export class HeldLock implements OwnLock {
     this.ttl = settings.ttl;
 
     this.deadline = new LeaseDeadline(context.clock);
-    this.pace = pace ?? new Pace(context.store, settings.commandTimeout);
+    this.pace = pace ?? new HedgedSender(context.store, settings.commandTimeout);
     this.requests = new RequestOrder(settings.commandTimeout);
     this.#began = context.clock.monotonic();
     this.#renewal = new Renewal(this, context.background);

@@ -1,4 +1,4 @@
-// `forceRelease` frees a lock without its token. test/store has its races, and `steal`.
+// `forceRelease` frees a lock without its token. test/single-backend has its races, and `steal`.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";

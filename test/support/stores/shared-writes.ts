@@ -1,9 +1,9 @@
 // What every store that shares its writes must do. "Shared statements" in docs/internals/row-stores.md has the
 // interleavings.
 import { expect, test, vi } from "vitest";
-import { type Change, HOUR, type Row } from "../../../adapters/engine/row.ts";
-import type { RowStore, Write } from "../../../adapters/engine/store.ts";
-import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import { type Change, HOUR, type Row } from "../../../adapters/row-store/row.ts";
+import type { RowStore, Write } from "../../../adapters/row-store/store.ts";
+import { createRowTransport } from "../../../adapters/row-store/transport.ts";
 import type { Locks } from "../../../src/index.ts";
 import { patientLocks } from "./intercept.ts";
 import { NAMES } from "./scenarios.ts";

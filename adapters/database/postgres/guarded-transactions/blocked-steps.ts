@@ -3,10 +3,10 @@
 import { AdapterError } from "../../../../src/backend/adapter-error.ts";
 import { QUEUE_PREFIX, RECORD_PREFIX } from "../../../../src/protocol/keys.ts";
 import { KEPT } from "../../../../src/protocol/token.ts";
-import { type BoundScript, Draft, LOCK_ENTRY_PREFIX } from "../../../engine/draft.ts";
-import { type Change, HOUR, type State } from "../../../engine/row.ts";
-import type { BlockedAttempt, StepResult } from "../../../engine/store.ts";
 import { QueueScript } from "../../../js-scripts/queue-scripts.ts";
+import { type BoundScript, Draft, LOCK_ENTRY_PREFIX } from "../../../row-store/draft.ts";
+import { type Change, HOUR, type State } from "../../../row-store/row.ts";
+import type { BlockedAttempt, StepResult } from "../../../row-store/store.ts";
 import type { SqlStore } from "../../dialect.ts";
 import { pickColumns } from "../../results.ts";
 import { rowKeyOf } from "../../row-key.ts";

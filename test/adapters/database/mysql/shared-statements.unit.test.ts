@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createMysqlClient, type Result } from "../../../../adapters/database/mysql/client.ts";
 import { createMysqlDialect } from "../../../../adapters/database/mysql/dialect.ts";
 import { Table } from "../../../../adapters/database/table.ts";
-import type { Change } from "../../../../adapters/engine/row.ts";
+import type { Change } from "../../../../adapters/row-store/row.ts";
 
 const CHANGE = { from: { version: 0, reservedAt: 0 }, version: 1, fence: 0, expires: 1, lives: 1, state: {} } as Change;
 

@@ -1,7 +1,7 @@
 import type { Client } from "../../../../../adapters/database/query.ts";
 import { createSqliteDialect } from "../../../../../adapters/database/sqlite/dialect.ts";
 import { Table } from "../../../../../adapters/database/table.ts";
-import { createRowTransport } from "../../../../../adapters/engine/transport.ts";
+import { createRowTransport } from "../../../../../adapters/row-store/transport.ts";
 import { createLocks } from "../../../../../src/index.ts";
 
 const NAMES = Array.from({ length: 20 }, (_, index) => `${index}`);

@@ -2,7 +2,7 @@ import { DatabaseSync } from "node:sqlite";
 import { afterAll, expect, test } from "vitest";
 import { createSqliteDialect } from "../../../adapters/database/sqlite/dialect.ts";
 import { database } from "../../../adapters/database.ts";
-import { HOUR } from "../../../adapters/engine/row.ts";
+import { HOUR } from "../../../adapters/row-store/row.ts";
 import { type Doubling, withDoubledReleases } from "../../support/stores/doubled-releases.ts";
 import { patientLocks } from "../../support/stores/intercept.ts";
 import { testReceipts } from "../../support/stores/receipts.ts";

@@ -3,6 +3,7 @@ import { classify, redactedFailureError } from "../backend/failures.ts";
 import type { Reply } from "../backend/reply.ts";
 import type { ScriptOptions } from "../backend/runner.ts";
 import type {
+  AcquireStrategy,
   Attempt,
   AttemptRequest,
   Caller,
@@ -10,8 +11,6 @@ import type {
   LockTarget,
   ResultToStore,
   SendRequest,
-  Served,
-  StoreWait,
 } from "../backend/store.ts";
 import type { HeldLock } from "../core/hold/held-lock.ts";
 import type { ReleaseTerms } from "../core/hold/release.ts";
@@ -26,10 +25,10 @@ import type { QuorumStore } from "../quorum/quorum-store.ts";
 import type { Server } from "../quorum/server.ts";
 import type { Vote } from "../quorum/votes.ts";
 import { countFailures, repliesWith } from "../quorum/votes.ts";
-import type { Flight } from "./flight.ts";
 import { createFlightRunner } from "./flight-runner.ts";
-import { endWithoutLock } from "./flight-waiter.ts";
-import type { ResultStore } from "./result-store.ts";
+import type { ResultFilter } from "./result-filter.ts";
+import type { ResultStore, Served } from "./result-store.ts";
+import { endWithoutLock } from "./single-flight-strategy.ts";
 
 const withoutTimeout: SendRequest = (command) => command(Infinity);
 const ONLY_FENCE = { replies: { outcomes: ["free"] } } as const;
@@ -49,28 +48,28 @@ const isSameCopy = (a: Reply, b: Reply): boolean => a.fence === b.fence && a.res
  * the result before it releases the lock anywhere, so a caller checks once more after acquiring the lock. If a server
  * with the result is lost or unreachable, the result may no longer have a majority, and the caller computes it again.
  */
-export class QuorumFlight implements ResultStore {
+export class QuorumResultStore implements ResultStore {
   readonly readsWithGrant = false;
   readonly storesWithRelease = false;
   readonly #store: QuorumStore;
   readonly #quorum: OpenQuorum;
-  readonly #flight: Flight;
+  readonly #flight: ResultFilter;
   /** Whether the last attempt got the lock, and then gave it up. */
   #hasCleanedUp = false;
 
-  constructor(store: QuorumStore, flight: Flight) {
+  constructor(store: QuorumStore, flight: ResultFilter) {
     this.#store = store;
     this.#quorum = store.quorum;
     this.#flight = flight;
   }
 
-  begin(caller: Caller): StoreWait {
-    const lock = this.#store.begin(caller);
+  createStrategy(caller: Caller): AcquireStrategy<Served> {
+    const lock = this.#store.createStrategy(caller);
     const hasReleased = () => this.#hasCleanedUp || !!lock.hasReleased?.();
     return { attempt: (request) => this.#attempt(request, lock), hasReleased };
   }
 
-  async #attempt(request: AttemptRequest, lock: StoreWait): Promise<Attempt> {
+  async #attempt(request: AttemptRequest, lock: AcquireStrategy): Promise<Attempt<Served>> {
     const { claim, send } = request;
     const flight = this.#flight;
     this.#hasCleanedUp = false;

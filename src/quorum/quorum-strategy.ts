@@ -2,7 +2,7 @@ import { backendError } from "../backend/backend-error.ts";
 import { classify, FailureError } from "../backend/failures.ts";
 import type { Instant, Reply } from "../backend/reply.ts";
 import { currentInstant } from "../backend/reply.ts";
-import type { Attempt, AttemptRequest, Busy, Caller, Claim, Granted, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Busy, Caller, Claim, Granted } from "../backend/store.ts";
 import { emitFailure } from "../core/failed-event.ts";
 import { isRetriedSingleAttempt } from "../core/settings.ts";
 import { ownerOf } from "../protocol/token.ts";
@@ -31,7 +31,7 @@ function timeUntilFree(busy: readonly Reply[], count: number): number {
 type Refusal = Busy | { outcome: "leftover" };
 
 /** One caller's attempts on a quorum. */
-export class QuorumWait implements StoreWait {
+export class QuorumStrategy implements AcquireStrategy {
   readonly #quorum: OpenQuorum;
   readonly #caller: Caller;
   /** The tokens of the attempts that may have left a grant behind. */

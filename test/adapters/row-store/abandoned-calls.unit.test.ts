@@ -1,6 +1,6 @@
 import { aroundEach, expect, test, vi } from "vitest";
-import type { RowStore } from "../../../adapters/engine/store.ts";
-import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import type { RowStore } from "../../../adapters/row-store/store.ts";
+import { createRowTransport } from "../../../adapters/row-store/transport.ts";
 import { createLocks } from "../../../src/index.ts";
 import { outcome } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";

@@ -1,5 +1,5 @@
 import type { Caller } from "../backend/store.ts";
-import { HEARTBEAT_INTERVAL } from "../pubsub/channel.ts";
+import { HEARTBEAT_INTERVAL } from "./channel.ts";
 
 /**
  * The longest delay for a waiter that is behind others, in milliseconds. It has to keep sending requests because they

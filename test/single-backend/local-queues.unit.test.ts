@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import type { Caller } from "../../src/backend/store.ts";
 import type { Wakeups } from "../../src/index.ts";
-import { Channels } from "../../src/pubsub/channel.ts";
-import { LocalQueues } from "../../src/queue/local-queues.ts";
-import { QueueEntry } from "../../src/queue/queue-entry.ts";
+import { Channels } from "../../src/single-backend/channel.ts";
+import { LocalQueues } from "../../src/single-backend/local-queues.ts";
+import { QueueEntry } from "../../src/single-backend/queue-entry.ts";
 import { virtualClock } from "../../src/testing/virtual-clock.ts";
 
 /** Waiters a and b wait for lock x, and c waits for lock y. The subscription ends when the last waiter leaves. */

@@ -3,13 +3,14 @@ import type { Reply } from "../backend/reply.ts";
 /** The value of `resultsAfter` that accepts any result, because every fencing token is larger. */
 export const ANY_RESULT = 0;
 
-interface FlightOptions extends Pick<Flight, "sharesFailures" | "longestPause" | "endsAtFirstFence" | "resultsAfter"> {
+interface FilterOptions
+  extends Pick<ResultFilter, "sharesFailures" | "longestPause" | "endsAtFirstFence" | "resultsAfter"> {
   /** Returns how many calls have started in this process. The response to a request sent now is valid for all of them. */
   calls(): number;
 }
 
 /** Determines which results and failures end one caller's wait. Fencing tokens show which result is newer. */
-export class Flight {
+export class ResultFilter {
   /** Whether another caller's failure ends the wait, once this caller has waited. */
   readonly sharesFailures: boolean;
   /** The maximum delay between attempts, in milliseconds, so that a result cannot expire while the caller sleeps. */
@@ -28,7 +29,7 @@ export class Flight {
   hasFoundHistory = false;
   readonly #calls: () => number;
 
-  constructor({ sharesFailures, longestPause, endsAtFirstFence, resultsAfter, calls }: FlightOptions) {
+  constructor({ sharesFailures, longestPause, endsAtFirstFence, resultsAfter, calls }: FilterOptions) {
     this.sharesFailures = sharesFailures;
     this.longestPause = longestPause;
     this.endsAtFirstFence = endsAtFirstFence;

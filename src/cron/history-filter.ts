@@ -1,11 +1,11 @@
 import type { Reply } from "../backend/reply.ts";
-import type { Served } from "../backend/store.ts";
 import { decodeHistory } from "../protocol/history.ts";
-import { ANY_RESULT, Flight } from "../single-flight/flight.ts";
+import { ANY_RESULT, ResultFilter } from "../single-flight/result-filter.ts";
+import type { Served } from "../single-flight/result-store.ts";
 import { findLastStart, NO_RUNS } from "./runs.ts";
 
 /** Accepts the first result that a server or the majority of a quorum has. */
-export class AnyResult extends Flight {
+export class AnyResult extends ResultFilter {
   constructor() {
     super({
       sharesFailures: false,

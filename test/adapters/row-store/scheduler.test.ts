@@ -1,8 +1,8 @@
 // Real clients and schedulers in virtual time, on a model of one row in a database that serves statements in order.
 import { afterEach, aroundEach, expect, test, vi } from "vitest";
-import { isReserved, type Row } from "../../../adapters/engine/row.ts";
-import type { RowStore } from "../../../adapters/engine/store.ts";
-import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import { isReserved, type Row } from "../../../adapters/row-store/row.ts";
+import type { RowStore } from "../../../adapters/row-store/store.ts";
+import { createRowTransport } from "../../../adapters/row-store/transport.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { RECORD_PREFIX } from "../../../src/protocol/keys.ts";

@@ -6,7 +6,7 @@ import type { Receipt, ReleaseOutcome, ReleaseRequest, SendRequest } from "../ba
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { listArguments } from "../protocol/signatures.ts";
 import { idOf, termsOf } from "../protocol/token.ts";
-import type { Channels } from "../pubsub/channel.ts";
+import type { Channels } from "./channel.ts";
 import { LocalQueues } from "./local-queues.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 

@@ -1,23 +1,24 @@
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
 import type { Runner } from "../backend/runner.ts";
-import type { Attempt, AttemptRequest, Caller, Served, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Caller } from "../backend/store.ts";
 import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
 import { HISTORY_LABEL } from "../protocol/stored-result.ts";
 import type { Tag } from "../protocol/token.ts";
-import type { Channel } from "../pubsub/channel.ts";
-import type { BackendStore } from "../store/backend-store.ts";
-import type { Flight } from "./flight.ts";
+import type { Channel } from "../single-backend/channel.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { createFlightRunner } from "./flight-runner.ts";
+import type { ResultFilter } from "./result-filter.ts";
+import type { Served } from "./result-store.ts";
 
 type FlightReply = Reply<OutcomeOf<"flight-acquire">>;
 
 /** Ends the acquisition, because the reply has what the call needs: a result, a failure or the last fencing token. */
 export function endWithoutLock({ fence, result }: Reply): Served {
-  return { outcome: "served", fence, result };
+  return { outcome: "done", fence, result };
 }
 
 /**
@@ -33,10 +34,10 @@ const QUEUE_AFTER_MESSAGES = 2;
  * If computations keep storing nothing, each message would cost every waiter a request and serve only one. So such a
  * waiter also joins the lock's wait queue, where it sleeps until it gets the lock or a result is stored.
  */
-export class FlightWaiter implements StoreWait {
-  readonly #store: BackendStore;
+export class SingleFlightStrategy implements AcquireStrategy<Served> {
+  readonly #store: SingleBackendStore;
   readonly #runner: Runner<FlightScript>;
-  readonly #flight: Flight;
+  readonly #flight: ResultFilter;
   readonly #caller: Caller;
   #channel: Channel | undefined;
   /** Whether a message has arrived since the last request was sent. */
@@ -46,9 +47,9 @@ export class FlightWaiter implements StoreWait {
   /** How many computations have ended during this wait. */
   #messages = 0;
   /** Set once the caller has to join the wait queue. */
-  #queue: StoreWait | undefined;
+  #queue: AcquireStrategy | undefined;
 
-  constructor(caller: Caller, store: BackendStore, flight: Flight) {
+  constructor(caller: Caller, store: SingleBackendStore, flight: ResultFilter) {
     this.#caller = caller;
     this.#store = store;
     this.#runner = createFlightRunner(store.runner);
@@ -78,7 +79,7 @@ export class FlightWaiter implements StoreWait {
     return this.#queue?.leave?.();
   }
 
-  async attempt(request: AttemptRequest): Promise<Attempt> {
+  async attempt(request: AttemptRequest): Promise<Attempt<Served>> {
     if (!this.#queue || this.#wasNotified) return this.#readOrAcquire(request);
 
     const queued = await this.#queue.attempt(request);
@@ -90,7 +91,7 @@ export class FlightWaiter implements StoreWait {
     return answer.outcome === "busy" ? { outcome: "spent" } : answer;
   }
 
-  async #readOrAcquire({ claim, wantsTimeLeft, send }: AttemptRequest): Promise<Attempt> {
+  async #readOrAcquire({ claim, wantsTimeLeft, send }: AttemptRequest): Promise<Attempt<Served>> {
     const caller = this.#caller;
     const { keys, settings, token } = claim;
     const { sharesFailures, resultsAfter, failuresAfter } = this.#flight;
@@ -123,7 +124,7 @@ export class FlightWaiter implements StoreWait {
     return this.#onBusy(answer, { wantsTimeLeft });
   }
 
-  #onBusy(answer: FlightReply, { wantsTimeLeft }: Pick<AttemptRequest, "wantsTimeLeft">): Attempt {
+  #onBusy(answer: FlightReply, { wantsTimeLeft }: Pick<AttemptRequest, "wantsTimeLeft">): Attempt<Served> {
     const flight = this.#flight;
     flight.onBusy();
     flight.onFence(answer.fence ?? 0);
@@ -131,7 +132,7 @@ export class FlightWaiter implements StoreWait {
 
     // Plain locks and polling callers release without a message.
     const holderWillNotify = answer.outcome === "flying";
-    if (holderWillNotify && this.#shouldQueue) this.#queue ??= this.#store.begin(this.#caller);
+    if (holderWillNotify && this.#shouldQueue) this.#queue ??= this.#store.createStrategy(this.#caller);
     // This request did not create or refresh a queue entry, so the next one must follow immediately.
     if (this.#queue) this.#caller.wake();
 

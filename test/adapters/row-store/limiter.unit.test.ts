@@ -1,5 +1,5 @@
 import { aroundEach, beforeEach, expect, test, vi } from "vitest";
-import { Limiter, Priority } from "../../../adapters/engine/limiter.ts";
+import { Limiter, Priority } from "../../../adapters/row-store/limiter.ts";
 import { outcome } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";
 

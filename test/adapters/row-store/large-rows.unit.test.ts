@@ -1,9 +1,9 @@
 // The rows that a shared read leaves out, in virtual time. "Large rows" in docs/internals/row-stores.md has the rules.
 import { aroundEach, expect, test, vi } from "vitest";
 import { oneAtATime } from "../../../adapters/database/query.ts";
-import type { Change, Row } from "../../../adapters/engine/row.ts";
-import type { RowStore } from "../../../adapters/engine/store.ts";
-import { createRowTransport } from "../../../adapters/engine/transport.ts";
+import type { Change, Row } from "../../../adapters/row-store/row.ts";
+import type { RowStore } from "../../../adapters/row-store/store.ts";
+import { createRowTransport } from "../../../adapters/row-store/transport.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";

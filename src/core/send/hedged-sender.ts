@@ -51,7 +51,7 @@ export interface ResponseLimits {
 }
 
 /** Paces the requests of one call, from its first attempt to its release or cleanup. */
-export class Pace {
+export class HedgedSender {
   readonly #commandTimeout: number;
   readonly #connection: keyof typeof REPEAT_INTERVALS;
   /** How many requests were repeated since the last timely response. */

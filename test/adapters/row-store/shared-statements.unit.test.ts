@@ -1,7 +1,7 @@
 // Which steps share a statement, and when. "Shared statements" in docs/internals/row-stores.md has the interleavings.
 import { aroundEach, expect, test, vi } from "vitest";
-import { Limiter, Priority, type Slot } from "../../../adapters/engine/limiter.ts";
-import { SharedStatements, type Statements } from "../../../adapters/engine/shared-statements.ts";
+import { Limiter, Priority, type Slot } from "../../../adapters/row-store/limiter.ts";
+import { SharedStatements, type Statements } from "../../../adapters/row-store/shared-statements.ts";
 import { outcome } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";
 

@@ -7,6 +7,7 @@ import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
 import { Runner } from "../backend/runner.ts";
 import type {
+  AcquireStrategy,
   Attempt,
   AttemptRequest,
   Caller,
@@ -22,21 +23,20 @@ import type {
   ReleaseOutcome,
   ReleaseRequest,
   SendRequest,
-  StoreWait,
 } from "../backend/store.ts";
 import { CORE_SCRIPTS } from "../protocol/all.ts";
 import { HOLDERS_PREFIX, type Keys, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { listArguments, SIGNATURES } from "../protocol/signatures.ts";
 import { isKeptValue, isTagged, type Tag, termsOf } from "../protocol/token.ts";
-import { Channels } from "../pubsub/channel.ts";
-import { Queues } from "../queue/queues.ts";
-import { Waiter } from "../queue/waiter.ts";
+import { Channels } from "./channel.ts";
+import { Queues } from "./queues.ts";
+import { SingleBackendStrategy } from "./single-backend-strategy.ts";
 
 const WITH_WAITERS = { replies: { ...SIGNATURES.query, counted: SIGNATURES.query.outcomes } };
 const WITH_VALUE = { replies: { outcomes: ["held", "free"], texts: { held: "value" } } } as const;
 
-/** The lock store for a single backend. See `Waiter` for how a caller acquires a lock. */
-export class BackendStore implements LockStore {
+/** The lock store for a single backend. See `SingleBackendStrategy` for how a caller acquires a lock. */
+export class SingleBackendStore implements LockStore {
   readonly transport: Transport;
   readonly runner: Runner;
   readonly channels: Channels;
@@ -55,8 +55,10 @@ export class BackendStore implements LockStore {
     return this.transport.wakeups && this.#queues.arePermitted ? ":" : "";
   }
 
-  begin(caller: Caller): StoreWait {
-    return caller.settings.steal ? { attempt: (request) => this.#steal(request) } : new Waiter(caller, this.#queues);
+  createStrategy(caller: Caller): AcquireStrategy {
+    return caller.settings.steal
+      ? { attempt: (request) => this.#steal(request) }
+      : new SingleBackendStrategy(caller, this.#queues);
   }
 
   async extend({ claim, ttl, fence, onLate }: ExtendRequest, send: SendRequest): Promise<ExtendReply> {

@@ -1,9 +1,9 @@
 import { malformedReplyError, type Reply } from "../backend/reply.ts";
-import type { Attempt, AttemptRequest, Busy, Caller, Granted, SendRequest, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Busy, Caller, Granted, SendRequest } from "../backend/store.ts";
 import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { idOf, ownerOf, type Tag, withoutMarker } from "../protocol/token.ts";
-import { HEARTBEAT_INTERVAL } from "../pubsub/channel.ts";
+import { HEARTBEAT_INTERVAL } from "./channel.ts";
 import type { LocalQueues } from "./local-queues.ts";
 import { LONGEST_PAUSE, PollingSchedule } from "./polling-schedule.ts";
 import { QueueEntry } from "./queue-entry.ts";
@@ -49,7 +49,7 @@ const LONGEST_COVERED_PAUSE = MAX_ENTRY_TTL - ENTRY_TTL + HEARTBEAT_INTERVAL;
  * handed from waiter to waiter without ever being free, so if that is happening after `QUEUE_AFTER`, it joins the queue
  * and polls from there. A `fair` caller always joins immediately.
  */
-export class Waiter implements StoreWait {
+export class SingleBackendStrategy implements AcquireStrategy {
   readonly #caller: Caller;
   readonly #queues: Queues;
   /** Whether polling has failed for long enough that the caller has to join the queue. */

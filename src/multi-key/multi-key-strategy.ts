@@ -1,6 +1,6 @@
 import { classify, type Failure } from "../backend/failures.ts";
 import { concernsSlots, isTooLarge, isUnrecognized, lacksPermission } from "../backend/redis-errors.ts";
-import type { Attempt, AttemptRequest, Busy, Caller, Claim, Granted, Served, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Busy, Caller, Claim, Done, Granted } from "../backend/store.ts";
 import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition, type EnclosingCall } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
@@ -8,7 +8,7 @@ import { withTimeout } from "../core/send/timers.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
 import { ID_LENGTH, type Tag } from "../protocol/token.ts";
-import type { BackendStore } from "../store/backend-store.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { type ListReply, ListScript } from "./list-script.ts";
 
 /** How much more often a caller polls if it could be notified, because its requests are not billed. */
@@ -27,7 +27,7 @@ export type BusyName = Busy & { keys: Keys };
 export type Obstacle = BusyName | "split" | "distrust";
 
 /** How a wait ends at an obstacle. */
-export interface Obstructed extends Served {
+export interface Obstructed extends Done {
   obstacle: Obstacle;
   /** The failure that has caused the obstacle, if any. */
   failure: Failure | undefined;
@@ -41,10 +41,10 @@ interface ListOptions {
 }
 
 /** The attempts to acquire a list of names with one script. */
-export class ListWait implements StoreWait {
-  readonly acquisition: Acquisition;
+export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
+  readonly acquisition: Acquisition<Obstructed>;
   readonly #context: Context;
-  readonly #store: BackendStore;
+  readonly #store: SingleBackendStore;
   readonly #options: ListOptions;
   /** A late grant makes the acquisition replace its token, while the earlier ones still need their cleanup. */
   readonly #scriptByClaim = new Map<Claim, ListScript>();
@@ -52,19 +52,22 @@ export class ListWait implements StoreWait {
 
   constructor(context: Context, options: ListOptions, call: EnclosingCall) {
     this.#context = context;
-    this.#store = context.store as BackendStore;
+    this.#store = context.store as SingleBackendStore;
     this.#options = options;
 
-    const beginWait = (caller: Caller) => {
+    const createStrategy = (caller: Caller) => {
       this.#caller = caller;
       return this;
     };
-    this.acquisition = new Acquisition(context, options.names[0] as Keys, options.settings, { ...call, beginWait });
+    this.acquisition = new Acquisition(context, options.names[0] as Keys, options.settings, {
+      ...call,
+      createStrategy,
+    });
   }
 
   /** Resolves to `undefined` if `ifAvailable` is set and a lock is held. */
   run(): Promise<Granted | Obstructed | undefined> {
-    return acquire(this.acquisition) as Promise<Granted | Obstructed | undefined>;
+    return acquire(this.acquisition);
   }
 
   /** The requests with the current tokens. */
@@ -98,7 +101,7 @@ export class ListWait implements StoreWait {
     return script?.mayHoldLocks ? script.claims.slice(1) : [];
   }
 
-  async attempt({ send }: AttemptRequest): Promise<Attempt> {
+  async attempt({ send }: AttemptRequest): Promise<Attempt<Obstructed>> {
     let reply: ListReply;
     try {
       reply = await this.script.run(send);
@@ -118,7 +121,7 @@ export class ListWait implements StoreWait {
   #endAt(obstacle: Obstacle | undefined, thrown?: unknown): Obstructed {
     this.acquisition.wait.cancellation.throwIfCancelled();
     if (!obstacle) throw thrown;
-    return { outcome: "served", obstacle, failure: thrown ? classify(thrown) : undefined };
+    return { outcome: "done", obstacle, failure: thrown ? classify(thrown) : undefined };
   }
 
   /** One name's shard may be down, and retrying would keep the other names for the whole wait. */
@@ -128,7 +131,7 @@ export class ListWait implements StoreWait {
     return willRetry ? "split" : undefined;
   }
 
-  async #onGranted(reply: ListReply): Promise<Attempt> {
+  async #onGranted(reply: ListReply): Promise<Attempt<Obstructed>> {
     const isProven = await this.#confirm(reply);
     if (!isProven) return this.#endAt("distrust");
 
@@ -136,7 +139,7 @@ export class ListWait implements StoreWait {
     return { outcome: "granted", left, fence, mono, wall };
   }
 
-  async #onBusy(reply: ListReply): Promise<Attempt> {
+  async #onBusy(reply: ListReply): Promise<Attempt<Obstructed>> {
     const { left, owner, waiters, position = 0 } = reply;
     const { schedule } = this.acquisition;
     const keys = this.#options.names[position - 1] as Keys;

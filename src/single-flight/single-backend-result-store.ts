@@ -1,28 +1,28 @@
-import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
+import type { AcquireStrategy, Caller, Claim, LockTarget, ResultToStore, SendRequest } from "../backend/store.ts";
 import type { HeldLock } from "../core/hold/held-lock.ts";
 import type { ReleaseTerms } from "../core/hold/release.ts";
 import { flightKeysOf } from "../protocol/keys.ts";
-import type { BackendStore } from "../store/backend-store.ts";
-import type { Flight } from "./flight.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { createFlightRunner } from "./flight-runner.ts";
-import { endWithoutLock, FlightWaiter } from "./flight-waiter.ts";
+import type { ResultFilter } from "./result-filter.ts";
 import { releaseWithResult } from "./result-release.ts";
-import type { ResultStore } from "./result-store.ts";
+import type { ResultStore, Served } from "./result-store.ts";
+import { endWithoutLock, SingleFlightStrategy } from "./single-flight-strategy.ts";
 
 /** The results on a single server, where an attempt reads and a release stores in the same script. */
-export class ServerFlight implements ResultStore {
+export class SingleBackendResultStore implements ResultStore {
   readonly readsWithGrant = true;
   readonly storesWithRelease = true;
-  readonly #store: BackendStore;
-  readonly #flight: Flight;
+  readonly #store: SingleBackendStore;
+  readonly #flight: ResultFilter;
 
-  constructor(store: BackendStore, flight: Flight) {
+  constructor(store: SingleBackendStore, flight: ResultFilter) {
     this.#store = store;
     this.#flight = flight;
   }
 
-  begin(caller: Caller): StoreWait {
-    return new FlightWaiter(caller, this.#store, this.#flight);
+  createStrategy(caller: Caller): AcquireStrategy<Served> {
+    return new SingleFlightStrategy(caller, this.#store, this.#flight);
   }
 
   async read({ keys }: LockTarget, send: SendRequest): Promise<Served | undefined> {

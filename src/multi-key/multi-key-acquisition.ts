@@ -1,7 +1,7 @@
 import { isLockError } from "../api/errors.ts";
 import type { LockEvent } from "../api/events.ts";
 import { type Failure, timeoutFailure } from "../backend/failures.ts";
-import type { Granted } from "../backend/store.ts";
+import type { Done, Granted } from "../backend/store.ts";
 import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition, type EnclosingCall } from "../core/acquire/acquisition.ts";
 import { OutageLimit } from "../core/acquire/outage-limit.ts";
@@ -16,7 +16,7 @@ import type { Keys } from "../protocol/keys.ts";
 import { withTimersInStep } from "./in-step.ts";
 import { joinLocks } from "./join.ts";
 import { ListLength } from "./list-length.ts";
-import { type BusyName, isNotified, ListWait } from "./list-wait.ts";
+import { type BusyName, isNotified, MultiKeyStrategy } from "./multi-key-strategy.ts";
 
 /** Compares keys by code unit. Every caller that waits with a lock takes them in this order, which prevents deadlocks. */
 const byKey = (a: Keys, b: Keys) => (a.lock < b.lock ? -1 : 1);
@@ -195,7 +195,7 @@ export class MultiKeyAcquisition {
   async #acquireOne(keys: Keys): Promise<StepResult> {
     const acquisition = new Acquisition(this.#context, keys, this.#settingsPerName, this.#startStep());
     const grant = await acquire(acquisition);
-    if (grant?.outcome !== "granted") return "unavailable";
+    if (!grant) return "unavailable";
 
     this.#countRetries(acquisition);
     this.#locks.push(HeldLock.granted(this.#context, acquisition, grant));
@@ -210,7 +210,7 @@ export class MultiKeyAcquisition {
       const list = names.slice(taken, taken + this.#listLength.current);
       // A call only polls while it holds nothing.
       const options = { names: list, settings: this.#settingsPerName, pollsUntil: taken > 0 ? NO_POLLING : pollsUntil };
-      const wait = new ListWait(this.#context, options, this.#startStep());
+      const wait = new MultiKeyStrategy(this.#context, options, this.#startStep());
       const ending = await wait.run();
       if (!ending) return "unavailable";
 
@@ -228,7 +228,7 @@ export class MultiKeyAcquisition {
     return "acquired";
   }
 
-  #holdList({ acquisition, script }: ListWait, grant: Granted): void {
+  #holdList({ acquisition, script }: MultiKeyStrategy, grant: Granted): void {
     const { claims } = script;
     this.#isJoined = claims.length === this.#names.length;
     const settings = this.#isJoined ? this.#settings : this.#settingsPerName;
@@ -242,7 +242,7 @@ export class MultiKeyAcquisition {
   }
 
   /** The next step would otherwise find the call's own tokens, and take them for a holder. */
-  async #awaitCleanup({ cleanup, report }: Acquisition, failure: Failure | undefined): Promise<void> {
+  async #awaitCleanup({ cleanup, report }: Acquisition<Done>, failure: Failure | undefined): Promise<void> {
     const now = this.#context.clock.monotonic();
     this.#outageLimit.start(now);
     const limit = Math.min(timeForRetries(this.#settings, this.#waitEndsAt - now), this.#outageLimit.endsAt - now);
@@ -267,7 +267,7 @@ export class MultiKeyAcquisition {
     };
   }
 
-  #countRetries({ schedule }: Acquisition): void {
+  #countRetries({ schedule }: Acquisition<Done>): void {
     // `maxAttempts` counts requests, but even the first attempt to steal a lock needs several.
     this.#retries += (this.#settings.steal ? schedule.attempts : schedule.requestsSent) - 1;
   }

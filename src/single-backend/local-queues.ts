@@ -1,7 +1,7 @@
 import type { Timer } from "../api/clock.ts";
 import { MAX_SKIPPED } from "../protocol/formats.ts";
 import { HOLDERS_PREFIX } from "../protocol/keys.ts";
-import type { Channel, Channels } from "../pubsub/channel.ts";
+import type { Channel, Channels } from "./channel.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 
 /** The exclusive or the shared queue entries for one lock at this address, in order. */
