@@ -4,6 +4,7 @@ import { holdOf } from "../../src/core/hold/hold-of.ts";
 import { rejectOption } from "../../src/core/validation.ts";
 import { termsOf } from "../../src/protocol/token.ts";
 import { USE_ONE_VERSION } from "../../src/protocol/version.ts";
+import { HOUR } from "../row-store/row.ts";
 import type { GuardedLease } from "./dialect.ts";
 import { rowKeyOf } from "./row-key.ts";
 
@@ -23,7 +24,7 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
   }
 
   // All holders share one fencing token, so a stale holder would pass even after its permit went to another.
-  const { keys, claim, ttl } = hold.first;
+  const { keys, claim } = hold.first;
   const { isShared, limit } = termsOf(claim.token);
   if (isShared && limit < Infinity) {
     throw new LockOptionsError(
@@ -34,5 +35,7 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
 
   const { name, names = [name], fence } = lease;
   const prefix = keys.lock.slice(0, -keys.name.length);
+  // PostgreSQL's timeouts have 31 bits, and waiters only remember a stalled transaction for two days.
+  const ttl = Math.min(hold.first.ttl, 24 * HOUR);
   return { keys: names.map((each) => rowKeyOf(prefix + each)).toSorted(), name, names, fence, ttl };
 }

@@ -42,6 +42,16 @@ describe("the idle timeout", () => {
     }
   });
 
+  test("is at most a day, even for a TTL that exceeds PostgreSQL's integer", async () => {
+    const lease = await locks.acquire(name, { ttl: "30d" });
+    const tx = await begin();
+
+    await tx.query(store.guard(lease));
+
+    const { rows } = await tx.query("SELECT current_setting('idle_in_transaction_session_timeout') AS timeout");
+    expect(rows).toEqual([{ timeout: "1d" }]);
+  });
+
   test("the documented pg_locks query finds the guarded transaction", async () => {
     await guarded(await locks.acquire(name));
     const [text = ""] = /SELECT pid[^`]+/.exec(read("docs/operate/runbook.md")) ?? [];
