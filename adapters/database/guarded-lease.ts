@@ -1,6 +1,6 @@
 import { LockOptionsError } from "../../src/api/errors.ts";
 import type { SharedLease } from "../../src/api/lease.ts";
-import { holdOf } from "../../src/core/hold/hold-of.ts";
+import { holdOf } from "../../src/core/lease/hold-of.ts";
 import { rejectOption } from "../../src/core/validation.ts";
 import { termsOf } from "../../src/protocol/token.ts";
 import { USE_ONE_VERSION } from "../../src/protocol/version.ts";

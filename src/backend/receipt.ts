@@ -46,14 +46,14 @@ function mayConcernReceipt(thrown: unknown): boolean {
 /** Tells a lock that was lost from one that an earlier copy of the release may have freed. */
 export function judgeRelease(
   clock: Clock,
-  { outcome, left }: ReleaseReply,
+  { outcome, timeLeft }: ReleaseReply,
   receipt: Receipt | undefined,
 ): ReleaseOutcome {
   // The backend has not looked for a receipt.
-  if (!receipt || left < 0) return outcome;
+  if (!receipt || timeLeft < 0) return outcome;
 
-  // `left` is how far back the receipts reach. Half of that allows for the backend's clock, and for a late write.
-  const wouldHaveReceipt = elapsedSince(clock, receipt.began) < left / 2;
+  // `timeLeft` is how far back the receipts reach. Half of that allows for the backend's clock, and for a late write.
+  const wouldHaveReceipt = elapsedSince(clock, receipt.began) < timeLeft / 2;
   if (outcome === "gone") return wouldHaveReceipt ? "missing" : "gone";
   if (outcome === "unrecorded") return wouldHaveReceipt ? "unrecorded" : "gone";
   return outcome;

@@ -30,7 +30,7 @@ interface LocalHolder {
   readonly wasQueued: boolean;
   /** When its call started. A restored lock has no call. */
   readonly calledAt: number | undefined;
-  readonly deadline: Pick<LeaseDeadline, "left">;
+  readonly deadline: Pick<LeaseDeadline, "timeLeft">;
 }
 
 /** One holder's time with a name. */
@@ -135,7 +135,7 @@ export class LocalHolders {
   }
 
   /** Whether this instance holds the lock with a loop's tag, or has only just released it in a streak. */
-  isKeptByLoop(lock: string, now: number): boolean {
+  isHeldByLoop(lock: string, now: number): boolean {
     const turn = this.#findTurn(lock);
     if (turn) return turn.streakBeganAt !== undefined && isTagged(turn.holder.claim.token);
 
@@ -161,7 +161,7 @@ export class LocalHolders {
   #findTurn(lock: string): Turn | undefined {
     const turn = this.#turnByLock.get(lock);
     // Unlike the lease's own checks, this aborts no signal, which in a Worker may belong to another request.
-    return turn && turn.holder.deadline.left() > 0 ? turn : undefined;
+    return turn && turn.holder.deadline.timeLeft() > 0 ? turn : undefined;
   }
 }
 

@@ -10,10 +10,10 @@ import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
 import { DAY } from "../core/duration.ts";
 import { emitFailure } from "../core/failed-event.ts";
-import { runAndRelease } from "../core/hold/callback.ts";
-import { Hold } from "../core/hold/hold.ts";
-import type { ReleaseTerms } from "../core/hold/release.ts";
 import { keepAlive } from "../core/keep-alive.ts";
+import { runAndRelease } from "../core/lease/callback.ts";
+import { Hold } from "../core/lease/hold.ts";
+import type { ResultOnRelease } from "../core/lease/release.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
@@ -73,7 +73,7 @@ export class ScheduledRun {
   readonly #job: Job;
   readonly #context: Context;
   readonly #listeners: Listeners;
-  readonly #flight = new NewerHistory();
+  readonly #filter = new NewerHistory();
   readonly #results: ResultStore;
   readonly #acquisition: Acquisition<Served>;
   readonly #guard: StopGuard;
@@ -100,7 +100,7 @@ export class ScheduledRun {
     this.#occasion = occasion;
     this.#waitEndsAt = context.clock.now() + occasion.wait;
     this.#plan = { scheduledAt: occasion.time, repeats: 0 };
-    this.#results = openResultStore(context, this.#flight);
+    this.#results = openResultStore(context, this.#filter);
 
     const settings = { ...job.settings, wait: occasion.wait, signal: undefined };
     const createStrategy = (caller: Caller) => this.#createStrategy(caller);
@@ -191,24 +191,24 @@ export class ScheduledRun {
       hint: 'Give close() a "grace", or make the job "repeatable"',
     });
     const { onUsedUp } = this.#listeners;
-    const since = this.#acquisition.schedule.calledAt;
+    const since = this.#acquisition.budget.calledAt;
     if (onUsedUp) onUsedUp(error);
     else emitFailure(this.#context, this.#job, { during: "acquire", error, since });
   }
 
   #createStrategy(caller: Caller): AcquireStrategy<Served> {
-    const lock = this.#results.createStrategy(caller);
+    const strategy = this.#results.createStrategy(caller);
     return {
-      ...(lock.tag !== undefined && { tag: lock.tag }),
-      attempt: (request) => this.#attempt(request, lock).finally(this.#listeners.onAttempted),
-      hasReleased: () => this.#hasReleased || !!lock.hasReleased?.(),
+      ...(strategy.tag !== undefined && { tag: strategy.tag }),
+      attempt: (request) => this.#attempt(request, strategy).finally(this.#listeners.onAttempted),
+      hasReleased: () => this.#hasReleased || !!strategy.hasReleased?.(),
     };
   }
 
-  async #attempt(request: AttemptRequest, lock: AcquireStrategy<Served>): Promise<Attempt<Served>> {
-    const { schedule } = this.#acquisition;
+  async #attempt(request: AttemptRequest, strategy: AcquireStrategy<Served>): Promise<Attempt<Served>> {
+    const { budget } = this.#acquisition;
     // Polling at every expiry of a renewed lock would undo the backoff.
-    const wantsTimeLeft = schedule.attempts === 1;
+    const wantsTimeLeft = budget.attempts === 1;
     this.#hasReleased = false;
     this.#earlierHistory = this.#history;
 
@@ -220,15 +220,15 @@ export class ScheduledRun {
     }
 
     for (;;) {
-      const reply = await lock.attempt({ ...request, wantsTimeLeft });
+      const reply = await strategy.attempt({ ...request, wantsTimeLeft });
       // The last attempt of a wait only leaves time for one request.
-      schedule.exemptAttempt();
+      budget.exemptAttempt();
       if (reply.outcome === "granted") return this.#storeStart(request, reply);
       if (reply.outcome !== "done") return reply;
 
       if (!this.#learnHistory(reply)) return reply;
       // A quorum reads again after its grant, and gives the lock back if it finds a newer history.
-      if (lock.hasReleased?.()) return { outcome: "spent" };
+      if (strategy.hasReleased?.()) return { outcome: "spent" };
     }
   }
 
@@ -236,7 +236,7 @@ export class ScheduledRun {
   #learnHistory(served: Served | undefined): boolean {
     const { name } = this.#job.keys;
     const isOwn = ({ fence }: Run) => this.#starts.has(fence);
-    if (served) this.#flight.learn(served);
+    if (served) this.#filter.learn(served);
     this.repeatAt = NEVER;
 
     try {
@@ -313,7 +313,7 @@ export class ScheduledRun {
   /** The backend also accepts a record if it has another with the same number, such as the previous holder's finish. */
   async #confirmStart({ claim, send }: AttemptRequest, number: number, text: string): Promise<boolean> {
     // A backend that has shown no record may still have the number of a deleted result.
-    const { resultsAfter = ANY_RESULT } = this.#flight;
+    const { resultsAfter = ANY_RESULT } = this.#filter;
     const knowsStoredNumber = this.#results.readsWithGrant && resultsAfter !== ANY_RESULT;
     if (knowsStoredNumber && resultsAfter < number) return true;
 
@@ -321,7 +321,7 @@ export class ScheduledRun {
     return stored?.result === text;
   }
 
-  async #storeEnd(hold: Hold, ending: "returned" | "threw"): Promise<ReleaseTerms> {
+  async #storeEnd(hold: Hold, ending: "returned" | "threw"): Promise<ResultOnRelease> {
     // A job may return early when its signal aborts.
     const hasFailed = hold.signal().aborted || ending === "threw";
     // The job has released its lease or handed it over.
@@ -338,9 +338,14 @@ export class ScheduledRun {
       refused: (failure) => reportRefusal(this.#context, hold.first, failure),
     };
 
-    const terms = await this.#results.storeByRelease(hold.first, () => (hasFailed || !hold.loss ? result : undefined));
+    const onRelease = await this.#results.storeByRelease(hold.first, () =>
+      hasFailed || !hold.loss ? result : undefined,
+    );
     // Unless the job is repeatable, its start already prevents a repeat.
-    return { ...terms, needsTimelyRelease: this.#occasion.repeatable && !hasFailed && terms.needsTimelyRelease };
+    return {
+      ...onRelease,
+      needsTimelyRelease: this.#occasion.repeatable && !hasFailed && onRelease.needsTimelyRelease,
+    };
   }
 
   #encodeHistoryWith({ run, ...lastStart }: Start): string {

@@ -3,7 +3,7 @@ import type { Signal } from "../api/signal.ts";
 import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
-import { Hold } from "../core/hold/hold.ts";
+import { Hold } from "../core/lease/hold.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
 import type { LeaderOptions, Task } from "./options.ts";

@@ -1,6 +1,6 @@
 import { isLockError } from "../api/errors.ts";
 import type { Signal } from "../api/signal.ts";
-import { restoreAbortReason } from "../core/hold/lost-error.ts";
+import { restoreAbortReason } from "../core/lease/lost-error.ts";
 import { isWorkerd } from "../core/workerd.ts";
 
 /**

@@ -1,7 +1,7 @@
 // One run of LIST_ACQUIRE, and the read that proves its response. See "Multi-key locks" in docs/internals/protocol.md.
 import { classify } from "../backend/failures.ts";
 import { malformedReplyError, type Reply } from "../backend/reply.ts";
-import type { Runner } from "../backend/runner.ts";
+import type { ScriptRunner } from "../backend/script-runner.ts";
 import type { Claim, SendRequest } from "../backend/store.ts";
 import { queueKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
@@ -20,12 +20,12 @@ export class ListScript {
   readonly claims: readonly Claim[];
   /** Whether the backend has received these tokens, so that a late copy could be granted. */
   hasReply = false;
-  readonly #runner: Runner;
+  readonly #runner: ScriptRunner;
   /** How many copies of the script have not shown that they acquired nothing. */
   #copiesInDoubt = 0;
   #suspect = 1;
 
-  constructor(runner: Runner, claims: readonly Claim[]) {
+  constructor(runner: ScriptRunner, claims: readonly Claim[]) {
     this.#runner = runner;
     this.claims = claims;
   }

@@ -7,13 +7,13 @@ import { Acquisition, type EnclosingCall } from "../core/acquire/acquisition.ts"
 import { OutageLimit } from "../core/acquire/outage-limit.ts";
 import { runAsWait, Wait } from "../core/acquire/wait.ts";
 import type { Context } from "../core/context.ts";
-import { HeldLock } from "../core/hold/held-lock.ts";
-import { Hold } from "../core/hold/hold.ts";
 import { keepAlive } from "../core/keep-alive.ts";
+import { HeldLock } from "../core/lease/held-lock.ts";
+import { Hold } from "../core/lease/hold.ts";
 import { withTimeout } from "../core/send/timers.ts";
 import { isRetriedSingleAttempt, type Settings, timeForRetries, waitsForHolder } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
-import { withTimersInStep } from "./in-step.ts";
+import { withCoalescedTimers } from "./coalesced-timers.ts";
 import { joinLocks } from "./join.ts";
 import { ListLength } from "./list-length.ts";
 import { type BusyName, isNotified, MultiKeyStrategy } from "./multi-key-strategy.ts";
@@ -71,7 +71,7 @@ export class MultiKeyAcquisition {
   #retries = 0;
 
   constructor(context: Context, names: readonly Keys[], settings: Settings) {
-    this.#context = Object.assign(withTimersInStep(context), { emit: withOneWaitingEventPerName(context.emit) });
+    this.#context = Object.assign(withCoalescedTimers(context), { emit: withOneWaitingEventPerName(context.emit) });
     this.#instanceContext = context;
     this.#names = names;
     this.#sorted = names.toSorted(byKey);
@@ -210,18 +210,18 @@ export class MultiKeyAcquisition {
       const list = names.slice(taken, taken + this.#listLength.current);
       // A call only polls while it holds nothing.
       const options = { names: list, settings: this.#settingsPerName, pollsUntil: taken > 0 ? NO_POLLING : pollsUntil };
-      const wait = new MultiKeyStrategy(this.#context, options, this.#startStep());
-      const ending = await wait.run();
+      const strategy = new MultiKeyStrategy(this.#context, options, this.#startStep());
+      const ending = await strategy.run();
       if (!ending) return "unavailable";
 
-      this.#countRetries(wait.acquisition);
+      this.#countRetries(strategy.acquisition);
       if (ending.outcome === "granted") {
-        this.#holdList(wait, ending);
+        this.#holdList(strategy, ending);
         taken += list.length;
         continue;
       }
 
-      if (wait.script.mayHoldLocks) await this.#awaitCleanup(wait.acquisition, ending.failure);
+      if (strategy.script.mayHoldLocks) await this.#awaitCleanup(strategy.acquisition, ending.failure);
       if (typeof ending.obstacle === "object") return ending.obstacle;
       this.#listLength.shorten(ending.obstacle, list.length);
     }
@@ -267,9 +267,9 @@ export class MultiKeyAcquisition {
     };
   }
 
-  #countRetries({ schedule }: Acquisition<Done>): void {
+  #countRetries({ budget }: Acquisition<Done>): void {
     // `maxAttempts` counts requests, but even the first attempt to steal a lock needs several.
-    this.#retries += (this.#settings.steal ? schedule.attempts : schedule.requestsSent) - 1;
+    this.#retries += (this.#settings.steal ? budget.attempts : budget.requestsSent) - 1;
   }
 
   #releaseAll(): Promise<unknown> {

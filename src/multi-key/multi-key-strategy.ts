@@ -7,7 +7,7 @@ import type { Context } from "../core/context.ts";
 import { withTimeout } from "../core/send/timers.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
-import { ID_LENGTH, type Tag } from "../protocol/token.ts";
+import { ID_LENGTH, QUEUE_TAG, type Tag } from "../protocol/token.ts";
 import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { type ListReply, ListScript } from "./list-script.ts";
 
@@ -87,7 +87,7 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
   /** As for a single name, the release of a `fair` caller or a loop hands the lock over even without pub/sub. */
   get tag(): Tag | undefined {
     const { settings, names } = this.#options;
-    return settings.fair || names.some(this.#caller.continuesLoop) ? ":" : undefined;
+    return settings.fair || names.some(this.#caller.continuesLoop) ? QUEUE_TAG : undefined;
   }
 
   /** Even after a busy response, a late copy would take all of the names. The first name's cleanup stops it. */
@@ -126,8 +126,8 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
 
   /** One name's shard may be down, and retrying would keep the other names for the whole wait. */
   #findObstacleInFailedRead({ retryable }: Failure): Obstacle | undefined {
-    const { schedule } = this.acquisition;
-    const willRetry = schedule.waits && retryable && !schedule.isCutShort(this.#context.clock.monotonic());
+    const { budget } = this.acquisition;
+    const willRetry = budget.waits && retryable && !budget.isCutShort(this.#context.clock.monotonic());
     return willRetry ? "split" : undefined;
   }
 
@@ -135,18 +135,18 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
     const isProven = await this.#confirm(reply);
     if (!isProven) return this.#endAt("distrust");
 
-    const { left, fence, mono, wall } = reply;
-    return { outcome: "granted", left, fence, mono, wall };
+    const { timeLeft, fence, mono, wall } = reply;
+    return { outcome: "granted", timeLeft, fence, mono, wall };
   }
 
   async #onBusy(reply: ListReply): Promise<Attempt<Obstructed>> {
-    const { left, owner, waiters, position = 0 } = reply;
-    const { schedule } = this.acquisition;
+    const { timeLeft, owner, waiters, position = 0 } = reply;
+    const { budget } = this.acquisition;
     const keys = this.#options.names[position - 1] as Keys;
-    const busy: BusyName = { outcome: "busy", keys, left, owner, neverExpires: left < 0 };
+    const busy: BusyName = { outcome: "busy", keys, timeLeft, owner, neverExpires: timeLeft < 0 };
 
     // The call ends with this result, but the script may have found a leftover on the wrong shard.
-    const isLastAttempt = !schedule.waits || !schedule.maySend(1);
+    const isLastAttempt = !budget.waits || !budget.maySend(1);
     if (isLastAttempt) return (await this.#confirm(reply)) ? busy : this.#endAt(busy);
 
     // An earlier copy that was stopped may hold some of the other names, which must not stay held while we wait.
@@ -171,8 +171,8 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
 
   #awaitRead<T>(read: (timeout: number) => Promise<T>): Promise<T> {
     const { clock } = this.#context;
-    const { schedule, wait, settings } = this.acquisition;
-    const timeout = Math.max(1, Math.min(settings.commandTimeout, schedule.attemptEndsAt - clock.monotonic()));
+    const { budget, wait, settings } = this.acquisition;
+    const timeout = Math.max(1, Math.min(settings.commandTimeout, budget.attemptEndsAt - clock.monotonic()));
     return withTimeout(clock, timeout, read(timeout), wait.cancellation);
   }
 }

@@ -117,7 +117,7 @@ class QuorumAttempt {
 
     const granted: Granted = {
       outcome: "granted",
-      left: ttlOnAtLeast(grants, majority),
+      timeLeft: ttlOnAtLeast(grants, majority),
       fence: undefined,
       ...this.#sentAt,
     };
@@ -198,7 +198,8 @@ class QuorumAttempt {
     const agreeing = (votes: readonly Vote[]) => repliesWith(votes, "held").filter((answer) => answer.fence === fence);
     const seen = await this.#waitForMajority(raised, agreeing);
     const agreed = agreeing(seen);
-    if (agreed.length >= majority) return { outcome: "granted", left: ttlOnAtLeast(agreed, majority), fence, ...sent };
+    if (agreed.length >= majority)
+      return { outcome: "granted", timeLeft: ttlOnAtLeast(agreed, majority), fence, ...sent };
 
     const reason = this.#reasonFor(seen, agreed.length);
     if (reason instanceof FailureError || reason.outcome === "busy") return this.#releaseGrants(reason);
@@ -217,10 +218,10 @@ class QuorumAttempt {
     const outstanding = seen.filter(isOutstanding).length;
     // How many servers must become free for a majority, assuming that those yet to respond are free.
     const serversToFree = Math.max(1, majority - grants - outstanding);
-    const left = this.#wantsTimeLeft ? timeUntilFree(busy, serversToFree) : -1;
+    const timeLeft = this.#wantsTimeLeft ? timeUntilFree(busy, serversToFree) : -1;
     const owner = mostCommon(rivalTokensIn(seen).map(ownerOf)).value;
-    const neverExpires = this.#wantsTimeLeft && busy.some((answer) => answer.left < 0);
-    return { outcome: "busy", left, owner, neverExpires };
+    const neverExpires = this.#wantsTimeLeft && busy.some((answer) => answer.timeLeft < 0);
+    return { outcome: "busy", timeLeft, owner, neverExpires };
   }
 
   /** Releases the token wherever it may hold the lock. The attempt ends once the known grants are released. */

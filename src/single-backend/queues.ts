@@ -1,7 +1,7 @@
 import { judgeRelease, withReceiptKey } from "../backend/receipt.ts";
 import { lacksPermission } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
-import type { Runner } from "../backend/runner.ts";
+import type { ScriptRunner } from "../backend/script-runner.ts";
 import type { Receipt, ReleaseOutcome, ReleaseRequest, SendRequest } from "../backend/store.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { listArguments } from "../protocol/signatures.ts";
@@ -21,14 +21,14 @@ const HANDOVER_MICROTASKS = 10;
 
 /** The state shared by all waiters of one `createLocks` instance, and the release that hands them the lock. */
 export class Queues {
-  readonly runner: Runner;
+  readonly runner: ScriptRunner;
   readonly #channels: Channels;
   /** The entries of all waiters. Only set if callers can wake each other (`sharesProcess`). */
   #localQueues: LocalQueues | undefined;
   /** On the monotonic clock. */
   #bypassedUntil: number | undefined;
 
-  constructor(runner: Runner, channels: Channels) {
+  constructor(runner: ScriptRunner, channels: Channels) {
     this.runner = runner;
     this.#channels = channels;
   }

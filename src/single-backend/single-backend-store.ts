@@ -5,7 +5,7 @@ import { judgeRelease, sendWithReceipt, withReceiptKey } from "../backend/receip
 import { isSlotMoving } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
-import { Runner } from "../backend/runner.ts";
+import { ScriptRunner } from "../backend/script-runner.ts";
 import type {
   AcquireStrategy,
   Attempt,
@@ -27,7 +27,7 @@ import type {
 import { CORE_SCRIPTS } from "../protocol/all.ts";
 import { HOLDERS_PREFIX, type Keys, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { listArguments, SIGNATURES } from "../protocol/signatures.ts";
-import { isKeptValue, isTagged, type Tag, termsOf } from "../protocol/token.ts";
+import { isKeptValue, isTagged, QUEUE_TAG, type Tag, termsOf } from "../protocol/token.ts";
 import { Channels } from "./channel.ts";
 import { Queues } from "./queues.ts";
 import { SingleBackendStrategy } from "./single-backend-strategy.ts";
@@ -38,7 +38,7 @@ const WITH_VALUE = { replies: { outcomes: ["held", "free"], texts: { held: "valu
 /** The lock store for a single backend. See `SingleBackendStrategy` for how a caller acquires a lock. */
 export class SingleBackendStore implements LockStore {
   readonly transport: Transport;
-  readonly runner: Runner;
+  readonly runner: ScriptRunner;
   readonly channels: Channels;
   /** Until this time on the monotonic clock, multi-key calls take their names one by one. */
   oneByOneUntil: number = -Infinity;
@@ -46,13 +46,13 @@ export class SingleBackendStore implements LockStore {
 
   constructor(transport: Transport, clock: Clock, background: Clock, emit: (event: LockEvent) => void) {
     this.transport = transport;
-    this.runner = new Runner(transport, clock, CORE_SCRIPTS);
+    this.runner = new ScriptRunner(transport, clock, CORE_SCRIPTS);
     this.channels = new Channels(transport, background, emit);
     this.#queues = new Queues(this.runner, this.channels);
   }
 
   get tag(): Tag {
-    return this.transport.wakeups && this.#queues.arePermitted ? ":" : "";
+    return this.transport.wakeups && this.#queues.arePermitted ? QUEUE_TAG : "";
   }
 
   createStrategy(caller: Caller): AcquireStrategy {
@@ -136,7 +136,7 @@ export class SingleBackendStore implements LockStore {
     if (!lacksPermits(second) || second.fence === first.fence) return withoutKeptPermits(second);
 
     // Holders may keep coming and going in step with these requests, so report this one without its token.
-    return { ...second, holders: [["", second.left]] };
+    return { ...second, holders: [["", second.timeLeft]] };
   }
 
   /** The permits of a shared lock take a second request, and include those that `minHold` keeps. */
@@ -190,11 +190,11 @@ export class SingleBackendStore implements LockStore {
       reply = await this.runner.acquire(claim, { fence: true, wantsTimeLeft: false }, send);
     }
 
-    const { outcome, left, fence, owner, mono, wall } = reply;
+    const { outcome, timeLeft, fence, owner, mono, wall } = reply;
     if (outcome === "spent") return { outcome };
     // The lock has changed hands in the meantime, so the next attempt steals it from the new holder.
-    if (outcome !== "granted") return { outcome: "busy", left: -1, owner, pause: 0 };
-    return { outcome, left, fence: claim.settings.fence ? fence : undefined, mono, wall, wasQueued: true };
+    if (outcome !== "granted") return { outcome: "busy", timeLeft: -1, owner, pause: 0 };
+    return { outcome, timeLeft, fence: claim.settings.fence ? fence : undefined, mono, wall, wasQueued: true };
   }
 
   scan(prefix: string, send: SendRequest): AsyncIterable<string> {
@@ -213,10 +213,10 @@ function needsRecord({ claim, purpose, sendWithResult }: ReleaseRequest): boolea
 }
 
 /** Parses `<remaining TTL in ms> <token>`. */
-function readHolder(text: string): [token: string, left: number] {
-  const [, left, token] = /^(\d+) (.+)$/s.exec(text) ?? [];
+function readHolder(text: string): [token: string, timeLeft: number] {
+  const [, timeLeft, token] = /^(\d+) (.+)$/s.exec(text) ?? [];
   if (!token) throw malformedReplyError(text);
-  return [token, Number(left)];
+  return [token, Number(timeLeft)];
 }
 
 function lacksPermits({ holders }: QueryReply): boolean {

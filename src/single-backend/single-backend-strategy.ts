@@ -2,7 +2,7 @@ import { malformedReplyError, type Reply } from "../backend/reply.ts";
 import type { AcquireStrategy, Attempt, AttemptRequest, Busy, Caller, Granted, SendRequest } from "../backend/store.ts";
 import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
-import { idOf, ownerOf, type Tag, withoutMarker } from "../protocol/token.ts";
+import { idOf, ownerOf, QUEUE_TAG, type Tag, withoutMarker } from "../protocol/token.ts";
 import { HEARTBEAT_INTERVAL } from "./channel.ts";
 import type { LocalQueues } from "./local-queues.ts";
 import { LONGEST_PAUSE, PollingSchedule } from "./polling-schedule.ts";
@@ -68,7 +68,7 @@ export class SingleBackendStrategy implements AcquireStrategy {
   /** The release of a `fair` caller or a loop hands the lock over even without pub/sub, so pollers must know to queue. */
   get tag(): Tag | undefined {
     const { settings, keys, continuesLoop } = this.#caller;
-    return settings.fair || continuesLoop(keys) ? ":" : undefined;
+    return settings.fair || continuesLoop(keys) ? QUEUE_TAG : undefined;
   }
 
   /** Once the caller is queued, a failed request is retried before its entry expires, unless the backend is overloaded. */
@@ -135,9 +135,9 @@ export class SingleBackendStrategy implements AcquireStrategy {
     if (reply.outcome === "spent") return { outcome: "spent" };
     if (reply.outcome === "granted") return this.#toGranted(reply, this.#entry && this.#addressOf(this.#entry));
 
-    const { left, owner } = reply;
+    const { timeLeft, owner } = reply;
     const isPlainPoll = !mayStarve && !this.#wantsToQueue;
-    return { outcome: "busy", left, owner, neverExpires: wantsTimeLeft && left < 0, isPlainPoll };
+    return { outcome: "busy", timeLeft, owner, neverExpires: wantsTimeLeft && timeLeft < 0, isPlainPoll };
   }
 
   /** Tries to acquire the lock, and joins the queue or refreshes the entry if the lock is held. */
@@ -205,11 +205,11 @@ export class SingleBackendStrategy implements AcquireStrategy {
     const pause = this.#planNextRequest(entry, reply, clock.monotonic());
     const owner = reservation ? ownerOf(reservation) : reply.owner;
     // The pause already allows for the lock's expiry, so `Acquisition` is not told about it.
-    return { outcome: "busy", owner, left: -1, pause, neverExpires: reply.left < 0 };
+    return { outcome: "busy", owner, timeLeft: -1, pause, neverExpires: reply.timeLeft < 0 };
   }
 
   /** Returns the delay before a queued caller's next request, in milliseconds. */
-  #planNextRequest(entry: QueueEntry, { outcome, left }: Reply, now: number): number {
+  #planNextRequest(entry: QueueEntry, { outcome, timeLeft }: Reply, now: number): number {
     const local = this.#localQueues;
     const isFirstInQueue = entry.ahead === 0;
     const isFirstInProcess = isFirstInQueue || !local || local.isFirst(entry);
@@ -217,7 +217,7 @@ export class SingleBackendStrategy implements AcquireStrategy {
     // Nobody is notified of an expiry. So the first waiter asks again when the holder's lock expires, and the first
     // waiter of each process asks again when a reservation expires.
     const returnsAtExpiry = isFirstInQueue || (isFirstInProcess && outcome === "handed");
-    const untilExpiry = returnsAtExpiry && left >= 0 ? left + 1 : Infinity;
+    const untilExpiry = returnsAtExpiry && timeLeft >= 0 ? timeLeft + 1 : Infinity;
 
     const expectsMessage = local?.channel.isSubscribed && outcome !== "watch";
     entry.needsMessageUntil = expectsMessage ? now + untilExpiry - 1 : -Infinity;
@@ -260,11 +260,11 @@ export class SingleBackendStrategy implements AcquireStrategy {
   }
 
   /** The queue's scripts always grant a fencing token, even to a caller that does not want one. */
-  #toGranted({ outcome, left, fence, mono, wall }: Reply, address: string | undefined): Granted {
+  #toGranted({ outcome, timeLeft, fence, mono, wall }: Reply, address: string | undefined): Granted {
     const wantsFence = this.#caller.settings.fence;
     if (wantsFence && !fence) throw malformedReplyError([outcome]);
 
     const wasQueued = this.#hasQueued;
-    return { outcome: "granted", left, fence: wantsFence ? fence : undefined, mono, wall, wasQueued, address };
+    return { outcome: "granted", timeLeft, fence: wantsFence ? fence : undefined, mono, wall, wasQueued, address };
   }
 }

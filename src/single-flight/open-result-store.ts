@@ -6,7 +6,7 @@ import type { ResultFilter } from "./result-filter.ts";
 import type { ResultStore } from "./result-store.ts";
 import { SingleBackendResultStore } from "./single-backend-result-store.ts";
 
-export function openResultStore({ store }: Context, flight: ResultFilter): ResultStore {
-  if (store.servers) return new QuorumResultStore(store as QuorumStore, flight);
-  return new SingleBackendResultStore(store as SingleBackendStore, flight);
+export function openResultStore({ store }: Context, filter: ResultFilter): ResultStore {
+  if (store.servers) return new QuorumResultStore(store as QuorumStore, filter);
+  return new SingleBackendResultStore(store as SingleBackendStore, filter);
 }

@@ -1,7 +1,7 @@
 import type { LockBackendError } from "../api/errors.ts";
 import { classify, redactedFailureError } from "../backend/failures.ts";
 import type { Reply } from "../backend/reply.ts";
-import type { ScriptOptions } from "../backend/runner.ts";
+import type { ScriptOptions } from "../backend/script-runner.ts";
 import type {
   AcquireStrategy,
   Attempt,
@@ -12,8 +12,8 @@ import type {
   ResultToStore,
   SendRequest,
 } from "../backend/store.ts";
-import type { HeldLock } from "../core/hold/held-lock.ts";
-import type { ReleaseTerms } from "../core/hold/release.ts";
+import type { HeldLock } from "../core/lease/held-lock.ts";
+import type { ResultOnRelease } from "../core/lease/release.ts";
 import { cleanUp } from "../core/send/clean-up.ts";
 import { withRetries } from "../core/send/retry.ts";
 import type { FlightScript } from "../protocol/all.ts";
@@ -53,41 +53,41 @@ export class QuorumResultStore implements ResultStore {
   readonly storesWithRelease = false;
   readonly #store: QuorumStore;
   readonly #quorum: OpenQuorum;
-  readonly #flight: ResultFilter;
+  readonly #filter: ResultFilter;
   /** Whether the last attempt got the lock, and then gave it up. */
   #hasCleanedUp = false;
 
-  constructor(store: QuorumStore, flight: ResultFilter) {
+  constructor(store: QuorumStore, filter: ResultFilter) {
     this.#store = store;
     this.#quorum = store.quorum;
-    this.#flight = flight;
+    this.#filter = filter;
   }
 
   createStrategy(caller: Caller): AcquireStrategy<Served> {
-    const lock = this.#store.createStrategy(caller);
-    const hasReleased = () => this.#hasCleanedUp || !!lock.hasReleased?.();
-    return { attempt: (request) => this.#attempt(request, lock), hasReleased };
+    const strategy = this.#store.createStrategy(caller);
+    const hasReleased = () => this.#hasCleanedUp || !!strategy.hasReleased?.();
+    return { attempt: (request) => this.#attempt(request, strategy), hasReleased };
   }
 
-  async #attempt(request: AttemptRequest, lock: AcquireStrategy): Promise<Attempt<Served>> {
+  async #attempt(request: AttemptRequest, strategy: AcquireStrategy): Promise<Attempt<Served>> {
     const { claim, send } = request;
-    const flight = this.#flight;
+    const filter = this.#filter;
     this.#hasCleanedUp = false;
-    flight.onRequest();
+    filter.onRequest();
 
     // Ignore a failure here. Servers that do not respond will not grant the lock either, and that error says why.
-    const before = await (flight.resultsAfter === undefined
+    const before = await (filter.resultsAfter === undefined
       ? this.#readLastFence(claim, send)
       : this.read(claim, send)
     ).catch(() => undefined);
     if (before) return before;
 
-    const answer = await lock.attempt(request);
-    if (answer.outcome === "busy" || answer.outcome === "split") flight.onBusy();
+    const answer = await strategy.attempt(request);
+    if (answer.outcome === "busy" || answer.outcome === "split") filter.onBusy();
     if (answer.outcome !== "granted") return answer;
 
     // Without the last fencing token, no result is known to be fresh, and the read only looks for a job's history.
-    const knowsLastFence = flight.resultsAfter !== undefined;
+    const knowsLastFence = filter.resultsAfter !== undefined;
     let after: Served | undefined;
     try {
       after = await this.read(claim, send);
@@ -97,7 +97,7 @@ export class QuorumResultStore implements ResultStore {
     }
 
     if (!knowsLastFence) return answer;
-    if (!after || (after.result === undefined && flight.callsAtLastBusy === undefined)) return answer;
+    if (!after || (after.result === undefined && filter.callsAtLastBusy === undefined)) return answer;
     this.#cleanUp(claim);
     return after;
   }
@@ -130,13 +130,13 @@ export class QuorumResultStore implements ResultStore {
     };
 
     const { lastFence } = (await this.#quorum.decide(subject.settings, send, readFence, judge)).verdict;
-    this.#flight.onFence(lastFence);
+    this.#filter.onFence(lastFence);
   }
 
   /** Reads the result that a majority has. Throws if too many servers failed to determine that. */
   async read(subject: LockTarget, send: SendRequest): Promise<Served | undefined> {
     const { servers, majority } = this.#quorum;
-    const flight = this.#flight;
+    const filter = this.#filter;
     const readResult = (server: Server) => this.#run(server, "flight-query", subject, { wantsFence: false });
     const judge = (seen: readonly Vote[], outstanding: number): Reading | undefined => {
       const stored = seen.flatMap(({ answer }) => (answer?.fence ? [answer] : []));
@@ -150,17 +150,17 @@ export class QuorumResultStore implements ResultStore {
 
       // Any majority includes a server with the last result that was confirmed.
       const answers = seen.filter(({ answer }) => answer).length;
-      return answers < majority ? undefined : { found: flight.chooseCopy?.(stored), copies: stored };
+      return answers < majority ? undefined : { found: filter.chooseCopy?.(stored), copies: stored };
     };
 
     const { found, copies } = (await this.#quorum.decide(subject.settings, send, readResult, judge)).verdict;
-    flight.hasFoundHistory = copies.some(({ result = "" }) => isHistory(result));
-    if (found && flight.accepts(found)) return endWithoutLock(found);
+    filter.hasFoundHistory = copies.some(({ result = "" }) => isHistory(result));
+    if (found && filter.accepts(found)) return endWithoutLock(found);
 
     const fence = found?.fence ?? 0;
-    const isSharedFailure = flight.sharesFailures && fence > (flight.failuresAfter ?? Infinity);
+    const isSharedFailure = filter.sharesFailures && fence > (filter.failuresAfter ?? Infinity);
     // A failure that is now seen on a minority may be seen on a majority later, and is no newer then.
-    flight.onFence(Math.max(0, ...copies.map((copy) => copy.fence ?? 0)));
+    filter.onFence(Math.max(0, ...copies.map((copy) => copy.fence ?? 0)));
     return found?.outcome === "failed" && isSharedFailure ? endWithoutLock(found) : undefined;
   }
 
@@ -182,7 +182,7 @@ export class QuorumResultStore implements ResultStore {
     return verdict.isStored;
   }
 
-  async storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ReleaseTerms> {
+  async storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ResultOnRelease> {
     const result = toStore();
     if (!result) return {};
     if (await this.#storeOrReport(lock, result)) return {};
@@ -196,7 +196,7 @@ export class QuorumResultStore implements ResultStore {
     const { clock } = this.#quorum.context;
     const { commandTimeout } = lock.settings;
     // The rest of the lease is for the release, which reports a loss if it comes too late.
-    const until = clock.monotonic() + Math.min(lock.left() / 2, commandTimeout);
+    const until = clock.monotonic() + Math.min(lock.timeLeft() / 2, commandTimeout);
     const limits = { store: this.#store, clock, name: lock.keys.name, commandTimeout, until };
 
     try {

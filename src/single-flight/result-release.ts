@@ -2,7 +2,7 @@
 import { AdapterError } from "../backend/adapter-error.ts";
 import { classifyForTransport } from "../backend/backend-error.ts";
 import { classify, type Failure, redactedFailureError } from "../backend/failures.ts";
-import type { Runner } from "../backend/runner.ts";
+import type { ScriptRunner } from "../backend/script-runner.ts";
 import type { ReleaseCommand, ReleaseReply, ResultToStore } from "../backend/store.ts";
 import type { FlightScript } from "../protocol/all.ts";
 import { RESULT_PREFIX } from "../protocol/keys.ts";
@@ -16,7 +16,7 @@ interface Refused {
 
 /** If the backend refuses the result, this stores its replacement, or else nothing. */
 export async function releaseWithResult(
-  runner: Runner<FlightScript>,
+  runner: ScriptRunner<FlightScript>,
   command: ReleaseCommand,
   result: ResultToStore,
 ): Promise<ReleaseReply> {
@@ -30,7 +30,7 @@ export async function releaseWithResult(
 }
 
 async function releaseWithoutResult(
-  runner: Runner<FlightScript>,
+  runner: ScriptRunner<FlightScript>,
   { send, name, keys, args }: ReleaseCommand,
   result: ResultToStore,
   { refusal, hasDeletedPrevious }: Refused,
@@ -48,7 +48,7 @@ async function releaseWithoutResult(
 }
 
 async function sendWithResult(
-  runner: Runner<FlightScript>,
+  runner: ScriptRunner<FlightScript>,
   { name, keys, args, send }: ReleaseCommand,
   { value, ttl }: ResultToStore,
 ): Promise<ReleaseReply | Refused> {

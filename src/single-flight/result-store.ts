@@ -4,8 +4,8 @@ import { backendError } from "../backend/backend-error.ts";
 import type { Failure } from "../backend/failures.ts";
 import type { AcquireStrategy, Caller, Claim, Done, LockTarget, ResultToStore, SendRequest } from "../backend/store.ts";
 import type { Context } from "../core/context.ts";
-import type { HeldLock } from "../core/hold/held-lock.ts";
-import type { ReleaseTerms } from "../core/hold/release.ts";
+import type { HeldLock } from "../core/lease/held-lock.ts";
+import type { ResultOnRelease } from "../core/lease/release.ts";
 
 /** The wait has ended with a result, or without one, with a failure or the last fencing token. */
 export interface Served extends Done {
@@ -18,9 +18,9 @@ export interface ResultStore {
   readonly readsWithGrant: boolean;
   /** Whether the script that releases the lock also stores the result, so that only the release can confirm it. */
   readonly storesWithRelease: boolean;
-  /** The wait is served a result which the flight accepts, or else acquires the lock. */
+  /** The wait is served a result which the filter accepts, or else acquires the lock. */
   createStrategy(caller: Caller): AcquireStrategy<Served>;
-  /** Reads a result which the flight accepts, without acquiring the lock. */
+  /** Reads a result which the filter accepts, without acquiring the lock. */
   read(target: LockTarget, send: SendRequest): Promise<Served | undefined>;
   /**
    * Stores a result while the lock stays held. Resolves to false if the claim has lost the lock, or a result with a larger
@@ -28,10 +28,10 @@ export interface ResultStore {
    */
   store(claim: Claim, result: ResultToStore, send: SendRequest): Promise<boolean>;
   /**
-   * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it on
-   * the returned terms. Never rejects, but reports a failure as an event.
+   * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it with
+   * the returned value. Never rejects, but reports a failure as an event.
    */
-  storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ReleaseTerms>;
+  storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ResultOnRelease>;
 }
 
 /** For the `refused` callback of a result. */

@@ -1,6 +1,6 @@
 import type { AcquireStrategy, Caller, Claim, LockTarget, ResultToStore, SendRequest } from "../backend/store.ts";
-import type { HeldLock } from "../core/hold/held-lock.ts";
-import type { ReleaseTerms } from "../core/hold/release.ts";
+import type { HeldLock } from "../core/lease/held-lock.ts";
+import type { ResultOnRelease } from "../core/lease/release.ts";
 import { flightKeysOf } from "../protocol/keys.ts";
 import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { createFlightRunner } from "./flight-runner.ts";
@@ -14,21 +14,21 @@ export class SingleBackendResultStore implements ResultStore {
   readonly readsWithGrant = true;
   readonly storesWithRelease = true;
   readonly #store: SingleBackendStore;
-  readonly #flight: ResultFilter;
+  readonly #filter: ResultFilter;
 
-  constructor(store: SingleBackendStore, flight: ResultFilter) {
+  constructor(store: SingleBackendStore, filter: ResultFilter) {
     this.#store = store;
-    this.#flight = flight;
+    this.#filter = filter;
   }
 
   createStrategy(caller: Caller): AcquireStrategy<Served> {
-    return new SingleFlightStrategy(caller, this.#store, this.#flight);
+    return new SingleFlightStrategy(caller, this.#store, this.#filter);
   }
 
   async read({ keys }: LockTarget, send: SendRequest): Promise<Served | undefined> {
     const runner = createFlightRunner(this.#store.runner);
     const reply = await runner.script(send, "flight-query", flightKeysOf(keys), { wantsFence: false });
-    return this.#flight.accepts(reply) ? endWithoutLock(reply) : undefined;
+    return this.#filter.accepts(reply) ? endWithoutLock(reply) : undefined;
   }
 
   async store({ keys, token }: Claim, { value, ttl }: ResultToStore, send: SendRequest): Promise<boolean> {
@@ -41,9 +41,9 @@ export class SingleBackendResultStore implements ResultStore {
     return reply.outcome === "held";
   }
 
-  async storeByRelease(_lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ReleaseTerms> {
+  async storeByRelease(_lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<ResultOnRelease> {
     // This is evaluated for each request, so that nothing is stored if the lease is lost during the release.
-    const sendWithResult: ReleaseTerms["sendWithResult"] = (command) => {
+    const sendWithResult: ResultOnRelease["sendWithResult"] = (command) => {
       const result = toStore();
       return result && releaseWithResult(createFlightRunner(this.#store.runner), command, result);
     };

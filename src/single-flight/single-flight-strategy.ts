@@ -1,13 +1,13 @@
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
-import type { Runner } from "../backend/runner.ts";
+import type { ScriptRunner } from "../backend/script-runner.ts";
 import type { AcquireStrategy, Attempt, AttemptRequest, Caller } from "../backend/store.ts";
 import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
 import { HISTORY_LABEL } from "../protocol/stored-result.ts";
-import type { Tag } from "../protocol/token.ts";
+import { FLIGHT_TAG, type Tag } from "../protocol/token.ts";
 import type { Channel } from "../single-backend/channel.ts";
 import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { createFlightRunner } from "./flight-runner.ts";
@@ -36,8 +36,8 @@ const QUEUE_AFTER_MESSAGES = 2;
  */
 export class SingleFlightStrategy implements AcquireStrategy<Served> {
   readonly #store: SingleBackendStore;
-  readonly #runner: Runner<FlightScript>;
-  readonly #flight: ResultFilter;
+  readonly #runner: ScriptRunner<FlightScript>;
+  readonly #filter: ResultFilter;
   readonly #caller: Caller;
   #channel: Channel | undefined;
   /** Whether a message has arrived since the last request was sent. */
@@ -49,15 +49,15 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
   /** Set once the caller has to join the wait queue. */
   #queue: AcquireStrategy | undefined;
 
-  constructor(caller: Caller, store: SingleBackendStore, flight: ResultFilter) {
+  constructor(caller: Caller, store: SingleBackendStore, filter: ResultFilter) {
     this.#caller = caller;
     this.#store = store;
     this.#runner = createFlightRunner(store.runner);
-    this.#flight = flight;
+    this.#filter = filter;
   }
 
   get tag(): Tag {
-    return this.#store.tag && ":0";
+    return this.#store.tag && FLIGHT_TAG;
   }
 
   get longestPause(): number {
@@ -94,7 +94,7 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
   async #readOrAcquire({ claim, wantsTimeLeft, send }: AttemptRequest): Promise<Attempt<Served>> {
     const caller = this.#caller;
     const { keys, settings, token } = claim;
-    const { sharesFailures, resultsAfter, failuresAfter } = this.#flight;
+    const { sharesFailures, resultsAfter, failuresAfter } = this.#filter;
 
     // Listen before sending, because a message may arrive before the response.
     if (caller.waits && this.tag && settings.fair !== false) {
@@ -102,7 +102,7 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
     }
     this.#wasNotified = false;
 
-    this.#flight.onRequest();
+    this.#filter.onRequest();
     const answer = await this.#runner.script(send, "flight-acquire", flightKeysOf(keys), {
       token,
       ttl: settings.ttl,
@@ -119,16 +119,16 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
 
     if (outcome === "kept" || outcome === "failed") return endWithoutLock(answer);
     if (outcome === "granted" && !fence) throw malformedReplyError([outcome]);
-    if (outcome === "granted") this.#flight.hasFoundHistory = answer.owner === HISTORY_LABEL;
+    if (outcome === "granted") this.#filter.hasFoundHistory = answer.owner === HISTORY_LABEL;
     if (outcome === "granted" || outcome === "spent") return { ...answer, outcome };
     return this.#onBusy(answer, { wantsTimeLeft });
   }
 
   #onBusy(answer: FlightReply, { wantsTimeLeft }: Pick<AttemptRequest, "wantsTimeLeft">): Attempt<Served> {
-    const flight = this.#flight;
-    flight.onBusy();
-    flight.onFence(answer.fence ?? 0);
-    if (flight.endsAtFirstFence) return endWithoutLock(answer);
+    const filter = this.#filter;
+    filter.onBusy();
+    filter.onFence(answer.fence ?? 0);
+    if (filter.endsAtFirstFence) return endWithoutLock(answer);
 
     // Plain locks and polling callers release without a message.
     const holderWillNotify = answer.outcome === "flying";
@@ -136,9 +136,9 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
     // This request did not create or refresh a queue entry, so the next one must follow immediately.
     if (this.#queue) this.#caller.wake();
 
-    const { left, owner } = answer;
+    const { timeLeft, owner } = answer;
     const pause = holderWillNotify ? this.#awaitMessage() : undefined;
-    return { outcome: "busy", left, owner, neverExpires: wantsTimeLeft && left < 0, pause };
+    return { outcome: "busy", timeLeft, owner, neverExpires: wantsTimeLeft && timeLeft < 0, pause };
   }
 
   get #shouldQueue(): boolean {
@@ -154,6 +154,6 @@ export class SingleFlightStrategy implements AcquireStrategy<Served> {
     channel?.subscribe(this.#caller);
     if (!channel?.isSubscribed) return undefined;
     this.#expectsMessage = !this.#wasNotified && !this.#queue;
-    return Math.min(channel.heartbeat, this.#flight.longestPause);
+    return Math.min(channel.heartbeat, this.#filter.longestPause);
   }
 }

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { platformClock } from "../../src/api/clock.ts";
-import { HeldLock } from "../../src/core/hold/held-lock.ts";
+import { HeldLock } from "../../src/core/lease/held-lock.ts";
 import { createLocks, type Lease, type Transport } from "../../src/index.ts";
 import { JOIN } from "../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../src/quorum.ts";

@@ -24,25 +24,25 @@ const failureOf = (result: AttemptResult): Failure | undefined =>
 
 /** A call with `skipIfHeld`, `ifAvailable` or `wait: 0` does not wait, and only retries a failure with a `maxOutage`. */
 export function acquire<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
-  const { wait, schedule, settings } = acquisition;
-  if (schedule.waits) return wait.run(() => waitForLock(acquisition));
+  const { wait, budget, settings } = acquisition;
+  if (budget.waits) return wait.run(() => waitForLock(acquisition));
   if (isRetriedSingleAttempt(settings)) return wait.run(() => tryThroughOutage(acquisition));
   return wait.run(() => tryOnce(acquisition));
 }
 
 /** Outlasts holders and outages, until `maxAttempts`, `wait` or `maxOutage` runs out. */
 async function waitForLock<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
-  const { context, schedule, report } = acquisition;
+  const { context, budget, report } = acquisition;
   try {
     for (;;) {
       const result = await acquisition.attempt();
       if (isSuccess(result)) return result;
-      if (!schedule.maySend(1)) break;
+      if (!budget.maySend(1)) break;
 
       const now = context.clock.monotonic();
-      if (!schedule.hasTimeToRetry(now, failureOf(result))) {
+      if (!budget.hasTimeToRetry(now, failureOf(result))) {
         // Even if the call has seen a holder, it is the backend that it gives up on.
-        if (schedule.isLimitedByMaxOutage) throw report.giveUp();
+        if (budget.isLimitedByMaxOutage) throw report.giveUp();
         break;
       }
       await sleepWhileWaiting(acquisition, result, now);
@@ -71,16 +71,16 @@ function sleepWhileWaiting(
 
 /** Callers must not return to an overloaded backend together, and a notification must not wake them. */
 async function sleepInOverload(
-  { context, schedule, wait }: Acquisition<Done>,
+  { context, budget, wait }: Acquisition<Done>,
   retryAfter: number,
   now: number,
 ): Promise<void> {
-  await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), schedule.untilLastAttempt(now)));
+  await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), budget.untilLastAttempt(now)));
 }
 
 /** Sleeps for one delay, or for several while this instance holds the lock itself. A notification ends the sleep. */
 async function sleepUntilPoll(acquisition: Acquisition<Done>, result: AttemptResult, now: number): Promise<void> {
-  const { context, schedule, wait } = acquisition;
+  const { context, budget, wait } = acquisition;
   const jitter = chooseJitter(acquisition, now);
 
   for (let from = now; ;) {
@@ -95,23 +95,23 @@ async function sleepUntilPoll(acquisition: Acquisition<Done>, result: AttemptRes
     if (Math.max(pause, wokeAt - from) >= longestPause) return;
     if (claimPoll(acquisition, result, wokeAt)) return;
 
-    schedule.omitAttempt();
+    budget.omitAttempt();
     from = wokeAt;
   }
 }
 
 /** Callers that split a quorum's votes would do so again if they retried together. */
 function chooseJitter(acquisition: Acquisition<Done>, now: number): number {
-  const { context, schedule } = acquisition;
-  return acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
+  const { context, budget } = acquisition;
+  return acquisition.hasReleased() ? 2 * context.clock.random() * budget.attemptDuration(now) : 0;
 }
 
 /** The last attempt, and the one at the holder's expiry, are never later than this and never omitted. */
 function untilRequiredAttempt(acquisition: Acquisition<Done>, now: number): number {
-  const { schedule } = acquisition;
+  const { budget } = acquisition;
   // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
-  const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? schedule.untilHolderExpires(now) : Infinity;
-  return Math.min(untilExpiry, schedule.untilLastAttempt(now));
+  const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? budget.untilHolderExpires(now) : Infinity;
+  return Math.min(untilExpiry, budget.untilLastAttempt(now));
 }
 
 /** Returns whether the poll that is due now has to be sent. */
@@ -130,13 +130,13 @@ function mayOmitPolls({ settings }: Acquisition<Done>, result: AttemptResult): b
 
 /** Accepts the first result, except that it repeats a quorum's split vote. */
 async function tryOnce<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
-  const { schedule, report, wait } = acquisition;
+  const { budget, report, wait } = acquisition;
   let result: AttemptResult<End>;
   try {
     for (let votes = 1; ; votes++) {
       result = await acquisition.attempt();
       if (isSuccess(result)) return result;
-      if (!schedule.maySend(1)) break;
+      if (!budget.maySend(1)) break;
 
       const delay = delayBeforeNextVote(acquisition, result, votes);
       if (delay === undefined) break;
@@ -157,7 +157,7 @@ async function tryOnce<End extends Done>(acquisition: Acquisition<End>): Promise
 
 /** Outlasts an outage of up to `maxOutage`, but never a holder or its guarded transaction. */
 async function tryThroughOutage<End extends Done>(acquisition: Acquisition<End>): Promise<Ending<End>> {
-  const { schedule, report } = acquisition;
+  const { budget, report } = acquisition;
   let splitVotes = 0;
   let mayFindOwnToken = false;
   try {
@@ -174,12 +174,12 @@ async function tryThroughOutage<End extends Done>(acquisition: Acquisition<End>)
       if (result.outcome === "late") mayFindOwnToken = true;
 
       if (result.outcome === "busy" || failureOf(result)?.situation === "blocked") break;
-      if (!schedule.maySend(1)) break;
+      if (!budget.maySend(1)) break;
       await sleepInOutage(acquisition, result, splitVotes);
     }
   } finally {
     // The rule for `minHold` allows for one `maxOutage`, so the later steps of the call only get the rest.
-    if (report.failure) schedule.outageLimit.carryOver();
+    if (report.failure) budget.outageLimit.carryOver();
     acquisition.leave();
   }
 
@@ -190,28 +190,28 @@ async function tryThroughOutage<End extends Done>(acquisition: Acquisition<End>)
 
 /** Rejects if `maxOutage` leaves no time for another attempt. */
 async function sleepInOutage(acquisition: Acquisition<Done>, result: AttemptResult, splitVotes: number): Promise<void> {
-  const { context, schedule, report, wait } = acquisition;
+  const { context, budget, report, wait } = acquisition;
 
   let delay = delayBeforeNextVote(acquisition, result, splitVotes);
   if (delay === undefined) {
     const now = context.clock.monotonic();
     const failure = failureOf(result);
-    if (!schedule.hasTimeToRetry(now, failure)) throw report.giveUp();
+    if (!budget.hasTimeToRetry(now, failure)) throw report.giveUp();
 
-    const longestDelay = schedule.untilLastAttempt(now);
+    const longestDelay = budget.untilLastAttempt(now);
     report.onRetry();
     const retryAfter = failure?.retryAfter ?? 0;
-    delay = Math.min(retryAfter + backoff(schedule.attempts, context.clock.random(), OUTAGE_RETRY), longestDelay);
+    delay = Math.min(retryAfter + backoff(budget.attempts, context.clock.random(), OUTAGE_RETRY), longestDelay);
   }
   await wait.sleep(delay);
 
   // After a stall, even an attempt with no time left can succeed, and run a scheduled job for a second time.
-  if (context.clock.monotonic() >= schedule.endsAt) throw report.giveUp();
+  if (context.clock.monotonic() >= budget.endsAt) throw report.giveUp();
 }
 
 /** Returns `undefined` unless the votes were split, and another vote is worthwhile. */
 function delayBeforeNextVote(
-  { context, schedule }: Acquisition<Done>,
+  { context, budget }: Acquisition<Done>,
   result: AttemptResult,
   splitVotes: number,
 ): number | undefined {
@@ -219,5 +219,5 @@ function delayBeforeNextVote(
   if (splitVotes >= MAX_SPLIT_VOTES) return undefined;
 
   // The attempt itself needs time too, and the pause is a few round trips.
-  return context.clock.monotonic() + 2 * result.pause < schedule.endsAt ? result.pause : undefined;
+  return context.clock.monotonic() + 2 * result.pause < budget.endsAt ? result.pause : undefined;
 }

@@ -7,7 +7,7 @@ import type { Context } from "../context.ts";
 import { emitFailure } from "../failed-event.ts";
 import type { Settings } from "../settings.ts";
 import { timeoutError } from "./timeout-error.ts";
-import type { WaitSchedule } from "./wait-schedule.ts";
+import type { WaitBudget } from "./wait-budget.ts";
 
 /** The minimum time between two `failed` events of a call that keeps waiting, in milliseconds. */
 const REPORT_INTERVAL = 30_000;
@@ -33,7 +33,7 @@ export class WaitReport {
   hasReachedLimit = false;
   readonly #context: Context;
   readonly #subject: Subject;
-  readonly #schedule: WaitSchedule;
+  readonly #budget: WaitBudget;
   /** The `cause` for a `LockTimeoutError`. Unlike `failure`, it is forgotten once the backend responds. */
   #cause: Failure | undefined;
   /** Whether the call has retried since the last response. One last attempt that the wait cut short is no outage. */
@@ -41,10 +41,10 @@ export class WaitReport {
   #isReported = false;
   #reportedAt = -Infinity;
 
-  constructor(context: Context, subject: Subject, schedule: WaitSchedule) {
+  constructor(context: Context, subject: Subject, budget: WaitBudget) {
     this.#context = context;
     this.#subject = subject;
-    this.#schedule = schedule;
+    this.#budget = budget;
     this.holder = subject.holder;
   }
 
@@ -69,7 +69,7 @@ export class WaitReport {
     if (!hasOnEvent) return;
 
     const { settings } = this.#subject;
-    const { calledAt, requestsSent } = this.#schedule;
+    const { calledAt, requestsSent } = this.#budget;
     emit({ type, name: keys.name, ms: clock.monotonic() - calledAt, attempts: requestsSent, owner: settings.owner });
   }
 
@@ -102,7 +102,7 @@ export class WaitReport {
   #withHintOnWait(failure: Failure): Failure {
     const { settings } = this.#subject;
     const { maxOutage = Infinity, commandTimeout } = settings;
-    const wait = this.#schedule.waits ? settings.wait : Infinity;
+    const wait = this.#budget.waits ? settings.wait : Infinity;
     if (Math.min(wait, maxOutage) >= commandTimeout) return failure;
 
     const option = maxOutage < wait ? "maxOutage" : "wait";
@@ -125,7 +125,7 @@ export class WaitReport {
   /** Reports that `maxOutage` has run out, and returns the error. */
   giveUp(): LockBackendError {
     // If it ran out while the process was not running, the backend may be healthy.
-    const { isMissedInStall } = this.#schedule.outageLimit;
+    const { isMissedInStall } = this.#budget.outageLimit;
     if (this.failure && isMissedInStall) this.failure = this.#withHint(this.failure, STALL_HINT);
 
     this.hasReachedLimit = true;
@@ -135,7 +135,7 @@ export class WaitReport {
   /** Emits a `failed` event, and returns its error. */
   reportOutage(more?: { retrying: true }): LockBackendError {
     const { clock, store } = this.#context;
-    const { calledAt, requestsSent } = this.#schedule;
+    const { calledAt, requestsSent } = this.#budget;
     const failure = this.failure ?? classify("no attempt got a usable response");
     const error = backendError(store, this.#subject.keys.name, "acquire lock", failure);
 
@@ -159,8 +159,8 @@ export class WaitReport {
     if (!holder) throw this.reportOutage();
     if (this.#subject.settings.ifAvailable) return undefined;
 
-    const { calledAt, requestsSent: attempts } = this.#schedule;
-    const isOutOfAttempts = !this.#schedule.maySend(1);
+    const { calledAt, requestsSent: attempts } = this.#budget;
+    const isOutOfAttempts = !this.#budget.maySend(1);
     const outage = { cause: this.#cause, hasRetried: this.#hasRetried };
     const { keys = this.#subject.keys } = holder;
     throw timeoutError(this.#context, { ...this.#subject, keys, holder, calledAt, attempts, isOutOfAttempts, outage });

@@ -19,9 +19,9 @@ export async function query(context: Context, settings: Settings, keys: Keys): P
     context.store.query({ keys, settings }, send),
   );
 
-  const { outcome, left, owner, fence, waiters: waiting, holders: tokens = [] } = found;
-  const timeLeft = left < 0 ? Infinity : left;
-  const remaining = outcome === "free" ? 0 : timeLeft;
+  const { outcome, timeLeft, owner, fence, waiters: waiting, holders: tokens = [] } = found;
+  const untilExpiry = timeLeft < 0 ? Infinity : timeLeft;
+  const remaining = outcome === "free" ? 0 : untilExpiry;
 
   const holders = tokens.map(([token, time]) => describePermit(token, fence, time));
   if (outcome === "held") holders.push(describeExclusive(owner || undefined, fence, remaining));

@@ -50,7 +50,7 @@ export interface ResponseLimits {
   onOverdue?(): OverdueDecision;
 }
 
-/** Paces the requests of one call, from its first attempt to its release or cleanup. */
+/** Sends the requests of one call, from its first attempt to its release or cleanup, and repeats an overdue one. */
 export class HedgedSender {
   readonly #commandTimeout: number;
   readonly #connection: keyof typeof REPEAT_INTERVALS;

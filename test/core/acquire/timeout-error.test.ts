@@ -1,6 +1,6 @@
 // What a timeout says about its cause.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { HeldLock } from "../../../src/core/hold/held-lock.ts";
+import { HeldLock } from "../../../src/core/lease/held-lock.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import type { VirtualClock } from "../../../src/testing.ts";
 import { failsWith, rejection } from "../../support/outcome.ts";

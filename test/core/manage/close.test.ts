@@ -1,5 +1,5 @@
 // `close` ends every wait and every lease, and leaves nothing running.
-// See also core/hold/release-on-close for releases that are in flight, core/pending-work for what it waits for,
+// See also core/lease/release-on-close for releases that are in flight, core/pending-work for what it waits for,
 // respond/close for response bodies, and adapters/redis/backlog for a client that is reconnecting.
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";

@@ -4,7 +4,7 @@ import { MAX_TIMER_SLACK, timerSlack } from "../backend/timer-slack.ts";
 import type { Context } from "../core/context.ts";
 
 /** The timers that fire together. */
-interface Step {
+interface TimerGroup {
   /** On the monotonic clock. */
   dueAt: number;
   callbacks: Set<() => void>;
@@ -12,9 +12,9 @@ interface Step {
 }
 
 /** A clock on which timers that are due at nearly the same time fire together, and draw the same jitter. */
-class StepClock implements Clock {
+class CoalescingClock implements Clock {
   readonly #clock: Clock;
-  readonly #steps = new Set<Step>();
+  readonly #groups = new Set<TimerGroup>();
   #jitter = { value: 0, drawnAt: -Infinity };
 
   constructor(clock: Clock) {
@@ -40,48 +40,48 @@ class StepClock implements Clock {
   }
 
   timer(ms: number, callback: () => void): Timer {
-    const step = this.#findStep(ms) ?? this.#startStep(ms);
+    const group = this.#findGroup(ms) ?? this.#startGroup(ms);
     // The same function may be scheduled twice.
     const fire = () => callback();
-    step.callbacks.add(fire);
-    return { cancel: () => this.#leaveStep(step, fire), unref: () => step.timer.unref() };
+    group.callbacks.add(fire);
+    return { cancel: () => this.#leaveGroup(group, fire), unref: () => group.timer.unref() };
   }
 
   /** A timer may fire a little early, but never late, because it may be the one that aborts a signal. */
-  #findStep(ms: number): Step | undefined {
+  #findGroup(ms: number): TimerGroup | undefined {
     const dueAt = this.monotonic() + ms;
-    for (const step of this.#steps) {
-      if (step.dueAt <= dueAt && step.dueAt >= dueAt - timerSlack(ms)) return step;
+    for (const group of this.#groups) {
+      if (group.dueAt <= dueAt && group.dueAt >= dueAt - timerSlack(ms)) return group;
     }
     return undefined;
   }
 
-  #startStep(ms: number): Step {
+  #startGroup(ms: number): TimerGroup {
     const dueAt = this.monotonic() + ms;
     const timer = this.#clock.timer(ms, () => {
-      this.#steps.delete(step);
-      for (const fire of step.callbacks) fire();
+      this.#groups.delete(group);
+      for (const fire of group.callbacks) fire();
     });
-    const step: Step = { dueAt, callbacks: new Set(), timer };
-    this.#steps.add(step);
-    return step;
+    const group: TimerGroup = { dueAt, callbacks: new Set(), timer };
+    this.#groups.add(group);
+    return group;
   }
 
-  #leaveStep(step: Step, fire: () => void): void {
-    step.callbacks.delete(fire);
-    if (step.callbacks.size > 0) return;
+  #leaveGroup(group: TimerGroup, fire: () => void): void {
+    group.callbacks.delete(fire);
+    if (group.callbacks.size > 0) return;
 
-    step.timer.cancel();
-    this.#steps.delete(step);
+    group.timer.cancel();
+    this.#groups.delete(group);
   }
 }
 
 /** Returns the context for one call. */
-export function withTimersInStep(context: Context): Context {
+export function withCoalescedTimers(context: Context): Context {
   return {
     ...context,
-    clock: new StepClock(context.clock),
-    background: new StepClock(context.background),
+    clock: new CoalescingClock(context.clock),
+    background: new CoalescingClock(context.background),
     // `close` changes these two.
     get closing() {
       return context.closing;

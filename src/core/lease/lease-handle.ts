@@ -9,8 +9,8 @@ import { readTtl, rejectLongRenewedTtl } from "../validation.ts";
 import { confirmRestored } from "./confirmation.ts";
 import type { Hold } from "./hold.ts";
 import { HOLD } from "./hold-of.ts";
-import { Scope } from "./scope.ts";
 import { sendDespiteStaleClock } from "./stale-clock.ts";
+import { UsingBlock } from "./using-block.ts";
 
 const modeOf = ({ first }: Hold) => (termsOf(first.claim.token).isShared ? "shared" : "exclusive");
 
@@ -22,7 +22,7 @@ function refresh<T>(hold: Hold, request: () => Promise<T>): Promise<T> {
 /** The methods of a lease. */
 const METHODS = {
   // Rounds up, so that 0 always means that the lease has ended. The allowance for drift covers the fraction.
-  remaining: (hold: Hold) => Math.ceil(hold.left()),
+  remaining: (hold: Hold) => Math.ceil(hold.timeLeft()),
   async extend(hold: Hold, given?: Duration): Promise<number> {
     const ttl = given === undefined ? hold.first.ttl : readTtl(given);
     if (hold.first.settings.renew) rejectLongRenewedTtl(ttl);
@@ -54,12 +54,12 @@ const METHOD_LIST = /* @__PURE__ */ Object.entries<(hold: Hold, ...args: never[]
 
 /** Tells the locks that a block is going to release them, and returns the function with which it does so. */
 function enterScope(hold: Hold): Dispose {
-  const known = hold.first.scope?.getDisposal();
+  const known = hold.first.usingBlock?.getDisposal();
   if (known) return known;
 
   const dispose = async () => void (await hold.releaseQuietly());
-  const scope = new Scope(dispose);
-  for (const lock of hold.locks) lock.scope = scope;
+  const usingBlock = new UsingBlock(dispose);
+  for (const lock of hold.locks) lock.usingBlock = usingBlock;
   return dispose;
 }
 
@@ -133,6 +133,6 @@ function withDisposal(handle: typeof LeaseHandle): typeof LeaseHandle {
 
 const DisposableLeaseHandle = /* @__PURE__ */ withDisposal(LeaseHandle);
 
-export function createLease(hold: Hold): Lease {
+export function createLeaseHandle(hold: Hold): Lease {
   return new DisposableLeaseHandle(hold) as unknown as Lease;
 }

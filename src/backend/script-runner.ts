@@ -24,7 +24,7 @@ export interface ScriptOptions<Outcome extends string> {
 }
 
 /** Runs scripts through one adapter and parses their responses. `Known` are the scripts whose source it has. */
-export class Runner<Known extends ScriptName = CoreScript> {
+export class ScriptRunner<Known extends ScriptName = CoreScript> {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly #sources: Readonly<Record<CoreScript | Known, string>>;
@@ -103,7 +103,7 @@ export class Runner<Known extends ScriptName = CoreScript> {
     return send(command).then(({ reply, sentAt: { mono, wall } }) => {
       if (reply === null) return undefined;
       if (reply !== "OK") throw malformedReplyError(reply);
-      return { outcome: "granted", left: settings.ttl, fence: undefined, mono, wall };
+      return { outcome: "granted", timeLeft: settings.ttl, fence: undefined, mono, wall };
     }, this.#fail);
   }
 

@@ -8,7 +8,7 @@ import { LeaseDeadline } from "../deadline.ts";
 import { createDeferred, type Deferred } from "../deferred.ts";
 import { settleAll } from "../settle-all.ts";
 import { type Acquired, HeldLock, type LockState } from "./held-lock.ts";
-import type { Release, ReleaseTerms } from "./release.ts";
+import type { Release, ResultOnRelease } from "./release.ts";
 
 /**
  * A lease over one or more locks, of which the application's `Lease` is a view. It ends as soon as any of them ends or is
@@ -84,7 +84,7 @@ export class Hold implements OwnLease {
   /** Writes everything before it notifies, because listeners may call any method. */
   readonly #onChange = (lock: HeldLock, previous: LockState): void => {
     const isFirstLoss = lock.loss !== undefined && !this.loss;
-    const endsLease = !this.hasEnded && (lock.hasEnded || lock.isKept);
+    const endsLease = !this.hasEnded && (lock.hasEnded || lock.isPastMaxHold);
     this.loss ??= lock.loss;
     this.#abortReason ??= lock.loss;
     this.#trackDeadline(lock);
@@ -127,7 +127,7 @@ export class Hold implements OwnLease {
     this.#updateDeadline();
     this.#endedBy = lock;
     // The others then expire within one TTL. If this lock is kept, each of them will be too when it reaches `maxHold`.
-    if (!lock.isKept) for (const other of this.locks) other.stopRenewing();
+    if (!lock.isPastMaxHold) for (const other of this.locks) other.stopRenewing();
     this.onEnd?.();
   }
 
@@ -143,9 +143,9 @@ export class Hold implements OwnLease {
   /** Ends the lease if its deadline has passed, because timers are late when the event loop was blocked. */
   #noticeExpiry(): void {
     if (this.hasEnded || this.#heldLocks === 0) return;
-    if (this.#deadline.left() > 0) return;
+    if (this.#deadline.timeLeft() > 0) return;
 
-    for (const lock of this.locks) lock.left();
+    for (const lock of this.locks) lock.timeLeft();
     this.#updateDeadline();
   }
 
@@ -156,10 +156,10 @@ export class Hold implements OwnLease {
   }
 
   /** Milliseconds until the lease ends. */
-  left(): number {
-    const left = this.#updateDeadline().left();
-    if (left <= 0) this.#noticeExpiry();
-    return this.hasEnded ? 0 : Math.max(0, left);
+  timeLeft(): number {
+    const timeLeft = this.#updateDeadline().timeLeft();
+    if (timeLeft <= 0) this.#noticeExpiry();
+    return this.hasEnded ? 0 : Math.max(0, timeLeft);
   }
 
   /** Whether a request can still succeed, because the lease is held or was restored and is not confirmed yet. */
@@ -193,7 +193,7 @@ export class Hold implements OwnLease {
 
   /** The deadline, in milliseconds since the epoch. */
   expiresAt(): number {
-    return Math.floor(this.context.clock.now() + this.#updateDeadline().left());
+    return Math.floor(this.context.clock.now() + this.#updateDeadline().timeLeft());
   }
 
   /** The error to throw from a call that requires a held lease. */
@@ -250,20 +250,20 @@ export class Hold implements OwnLease {
   }
 
   /** Resolves to the error if the lease was lost. Never rejects, and waits for only one command timeout in an outage. */
-  releaseQuietly(terms?: ReleaseTerms): Promise<LockLostError | undefined> {
+  releaseQuietly(onRelease?: ResultOnRelease): Promise<LockLostError | undefined> {
     return this.#releaseAll(
       (release) => release.runQuietly(),
       (losses) => this.loss ?? losses.find(Boolean),
-      terms,
+      onRelease,
     );
   }
 
   #releaseAll<T>(
     run: (release: Release) => Promise<T>,
     combine: (results: T[]) => T,
-    terms?: ReleaseTerms,
+    onRelease?: ResultOnRelease,
   ): Promise<T> {
-    const releases = this.locks.map((lock) => lock.endForRelease(terms));
+    const releases = this.locks.map((lock) => lock.endForRelease(onRelease));
     this.#givenUp?.resolve(Promise.all(releases.map((release) => release.finished())));
 
     // Every call would pay for another `await` here.

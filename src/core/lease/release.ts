@@ -14,7 +14,7 @@ import type { HedgedSender } from "../send/hedged-sender.ts";
 import { type RetryLimits, withRetries } from "../send/retry.ts";
 import { withTimeout } from "../send/timers.ts";
 import type { LeaseEvent } from "./lease-event.ts";
-import type { RequestOrder } from "./request-order.ts";
+import type { SerialQueue } from "./serial-queue.ts";
 
 /**
  * For how many command timeouts a release that began in time may wait for its response and still excuse an expiry. A
@@ -23,7 +23,7 @@ import type { RequestOrder } from "./request-order.ts";
 const MAX_EXCUSED_TIMEOUTS = 2;
 
 /** What a release has to do for a result that was computed under its lock. */
-export interface ReleaseTerms extends Pick<ReleaseRequest, "sendWithResult"> {
+export interface ResultOnRelease extends Pick<ReleaseRequest, "sendWithResult"> {
   /** Whether a release that arrives after the expiry is a loss, because the result is not known to be stored. */
   readonly needsTimelyRelease?: boolean | undefined;
 }
@@ -32,14 +32,14 @@ export interface ReleaseTerms extends Pick<ReleaseRequest, "sendWithResult"> {
 interface EndedLock {
   readonly claim: Claim;
   readonly isRestored: boolean;
-  readonly requests: RequestOrder;
-  readonly pace: HedgedSender;
-  toReleaseRequest(receipt: Receipt, terms: ReleaseTerms): ReleaseRequest;
+  readonly serialQueue: SerialQueue;
+  readonly sender: HedgedSender;
+  toReleaseRequest(receipt: Receipt, onRelease: ResultOnRelease): ReleaseRequest;
   /** The loss that the holder has already been told about. The lock may have stayed valid after it. */
   readonly loss: LockLostError | undefined;
   readonly lostBecause: LostReason | undefined;
   readonly isHandedOver: boolean;
-  readonly deadline: Readonly<Pick<LeaseDeadline, "mono" | "left">>;
+  readonly deadline: Readonly<Pick<LeaseDeadline, "mono" | "timeLeft">>;
   /** Stops waiting for the response to a renewal. */
   cancelRenewal(): void;
   createLostError(reason: LostReason): LockLostError;
@@ -55,7 +55,7 @@ export class Release implements Work {
   isFreed = false;
   readonly #context: Context;
   readonly #lock: EndedLock;
-  readonly #terms: ReleaseTerms;
+  readonly #onRelease: ResultOnRelease;
   readonly #cancellation: Cancellation = new Cancellation();
   readonly #began: Instant;
   /** Whether the lock was the holder's own until the release began, as far as the client knows. */
@@ -69,12 +69,12 @@ export class Release implements Work {
   #lastFailure: Failure | undefined;
   #isFailureReported = false;
 
-  constructor(context: Context, lock: EndedLock, terms: ReleaseTerms = {}) {
+  constructor(context: Context, lock: EndedLock, onRelease: ResultOnRelease = {}) {
     this.#context = context;
     this.#lock = lock;
-    this.#terms = terms;
+    this.#onRelease = onRelease;
     this.#began = currentInstant(context.clock);
-    this.#beganInTime = lock.deadline.left(this.#began) > 0 && (!lock.lostBecause || lock.lostBecause === "closed");
+    this.#beganInTime = lock.deadline.timeLeft(this.#began) > 0 && (!lock.lostBecause || lock.lostBecause === "closed");
     this.#followsClose = context.isClosed;
   }
 
@@ -124,12 +124,12 @@ export class Release implements Work {
     if (lock.lostBecause === "deleted" || lock.lostBecause === "taken") return false;
 
     const { cleanUps, background } = this.#context;
-    const request = lock.toReleaseRequest(this.#createReceipt(), this.#terms);
+    const request = lock.toReleaseRequest(this.#createReceipt(), this.#onRelease);
     let outcome: ReleaseOutcome;
     this.#isBeingSent = true;
     cleanUps.add(this, this.#began.mono);
     try {
-      outcome = await lock.requests.take(background, () => this.#sendWithRetries(request));
+      outcome = await lock.serialQueue.run(background, () => this.#sendWithRetries(request));
     } catch (error) {
       this.#reportFailure(error as LockBackendError);
       throw error;
@@ -147,7 +147,7 @@ export class Release implements Work {
     // A token can be restored twice, and only one of those leases frees the lock.
     const id = receiptIdFrom(isRestored ? this.#context.tokens.mint(undefined) : claim.token);
     // A renamed key keeps its TTL, which a lock only knows once the backend has confirmed it.
-    const expiresSoon = Number.isFinite(deadline.mono) && deadline.left(this.#began) <= RECEIPT_TTL;
+    const expiresSoon = Number.isFinite(deadline.mono) && deadline.timeLeft(this.#began) <= RECEIPT_TTL;
     return { key: receiptKeyOf(claim.keys, id), mode: expiresSoon ? "rename" : "write", began: this.#began };
   }
 
@@ -157,7 +157,7 @@ export class Release implements Work {
 
     // The release may have waited one command timeout for a renewal in flight. If that renewal's timer is late, end it.
     lock.cancelRenewal();
-    lock.pace.startRelease();
+    lock.sender.startRelease();
 
     const limits: RetryLimits = {
       store,
@@ -168,7 +168,7 @@ export class Release implements Work {
       until: this.#retriesEndAt,
       cancellation: this.#cancellation,
       policy: "release",
-      pace: lock.pace,
+      sender: lock.sender,
       onRetry: (failure) => {
         this.#lastFailure = failure;
       },
@@ -213,10 +213,10 @@ export class Release implements Work {
     // If the receipts leave it in doubt, another copy of this release has probably freed the lock. A false report would
     // be worse than a missed one, because the caller may repeat a payment.
     const { deadline, claim } = this.#lock;
-    if (deadline.left() > 0) return outcome === "missing" ? "deleted" : undefined;
+    if (deadline.timeLeft() > 0) return outcome === "missing" ? "deleted" : undefined;
 
     // The lock has expired since the work ended.
-    if (this.#terms.needsTimelyRelease) return "expired";
+    if (this.#onRelease.needsTimelyRelease) return "expired";
     const waited = elapsedSince(this.#context.clock, this.#began);
     return waited > MAX_EXCUSED_TIMEOUTS * claim.settings.commandTimeout ? "expired" : undefined;
   }

@@ -22,7 +22,7 @@ export interface SharedLimits {
 }
 
 /** When a call gives up regardless of `maxOutage`. For a single attempt, that option replaces `commandTimeout`. */
-function waitEndOf({ began, calledAt }: WaitSchedule, settings: Settings): number {
+function waitEndOf({ began, calledAt }: WaitBudget, settings: Settings): number {
   if (waitsForHolder(settings)) return calledAt + settings.wait;
   return isRetriedSingleAttempt(settings) ? Infinity : began + settings.commandTimeout;
 }
@@ -36,7 +36,7 @@ function assumedRoundTripOf(settings: Settings): number {
  * Keeps the times and counts of one wait, and alone decides when it ends. The count for `maxOutage` is only a separate object because
  * the steps of a multi-key or single-flight call share it.
  */
-export class WaitSchedule {
+export class WaitBudget {
   /** False if the caller gives up once it finds the lock held. */
   readonly waits: boolean;
   /** When the wait for this lock began. */

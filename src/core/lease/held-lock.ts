@@ -8,13 +8,13 @@ import { LeaseDeadline, minusDrift } from "../deadline.ts";
 import { printLine } from "../default-log.ts";
 import { HedgedSender } from "../send/hedged-sender.ts";
 import type { Settings } from "../settings.ts";
-import { Extensions } from "./extensions.ts";
 import type { LeaseEvent } from "./lease-event.ts";
+import { LockExtender } from "./lock-extender.ts";
 import { KEPT_AFTER_MAX_HOLD, lostError } from "./lost-error.ts";
-import { Release, type ReleaseTerms } from "./release.ts";
-import { Renewal } from "./renewal.ts";
-import { RequestOrder } from "./request-order.ts";
-import type { Scope } from "./scope.ts";
+import { Release, type ResultOnRelease } from "./release.ts";
+import { RenewalTimer } from "./renewal-timer.ts";
+import { SerialQueue } from "./serial-queue.ts";
+import type { UsingBlock } from "./using-block.ts";
 
 /** How often the default log repeats that a kept lock blocks others. With the default TTL, that is every ten minutes. */
 const RENEWALS_PER_REMINDER = 60;
@@ -24,14 +24,14 @@ export interface Grant extends Pick<Granted, "fence" | "wasQueued" | "address"> 
   claim: Claim;
   /** Set if other leases may have the same token. */
   isRestored?: boolean;
-  /** The pace at which the lock was acquired. */
-  pace?: HedgedSender | undefined;
+  /** The sender of the requests that acquired it. */
+  sender?: HedgedSender | undefined;
   /** When the call that acquired it started, on the monotonic clock. */
   calledAt?: number | undefined;
 }
 
 /** What a call has when its attempt succeeds. */
-export type Acquired = Pick<Grant, "claim" | "pace" | "calledAt"> & { settings: Settings };
+export type Acquired = Pick<Grant, "claim" | "sender" | "calledAt"> & { settings: Settings };
 
 /**
  * A restored lock is unconfirmed until the backend confirms that its token holds it. The last three states are final, so
@@ -43,7 +43,7 @@ export type LockState = "unconfirmed" | "held" | "lost" | "released" | "handed o
  * One token on one name, from its grant to its release.
  *
  * It keeps its own deadline, counted from before the request was sent, so that it ends before the backend's key expires.
- * `Renewal` has the timer that calls `renew`, and each confirmed renewal moves the deadline. The lock is lost if the
+ * `RenewalTimer` calls `renew`, and each confirmed renewal moves the deadline. The lock is lost if the
  * deadline passes or the backend responds that the token no longer holds it. A failed request alone never ends it.
  *
  * Its holder can be told of a loss while the lock stays held and renewed, because the work may still be running. That
@@ -59,16 +59,16 @@ export class HeldLock implements OwnLock {
   /** The longest TTL that the application has requested, in milliseconds. */
   ttl: number;
   readonly deadline: LeaseDeadline;
-  /** The release follows the extensions, and continues at their pace. */
-  readonly requests: RequestOrder;
-  readonly pace: HedgedSender;
+  /** The release follows the extensions, and knows how slow their responses were. */
+  readonly serialQueue: SerialQueue;
+  readonly sender: HedgedSender;
   /** The loss that the holder was told about. */
   loss: LockLostError | undefined;
   /** Why the lock itself has ended, in the "lost" state. */
   lostBecause: LostReason | undefined;
-  isKept = false;
+  isPastMaxHold = false;
   /** Set once an `await using` declaration has taken its lease. */
-  scope: Scope | undefined;
+  usingBlock: UsingBlock | undefined;
   /** Tells the lease of a new deadline, state or loss. */
   onChange: ((lock: HeldLock, previous: LockState) => void) | undefined;
   #state: LockState = "unconfirmed";
@@ -76,15 +76,15 @@ export class HeldLock implements OwnLock {
   readonly #address: string | undefined;
   /** When `minHold` and `maxHold` started, on the monotonic clock. */
   #began: number;
-  readonly #renewal: Renewal;
-  #extensions: Extensions | undefined;
+  readonly #renewalTimer: RenewalTimer;
+  #extender: LockExtender | undefined;
   #release: Release | undefined;
-  #renewalsWhileKept = 0;
+  #renewalsPastMaxHold = 0;
   /** Whether the default log only gets the loss if the holder releases the lock. */
   #isLossWithheld = false;
 
   constructor(context: Context, settings: Settings, grant: Grant) {
-    const { claim, fence, wasQueued = false, address, pace, calledAt, isRestored = false } = grant;
+    const { claim, fence, wasQueued = false, address, sender, calledAt, isRestored = false } = grant;
     this.#context = context;
     this.claim = claim;
     this.settings = settings;
@@ -96,15 +96,15 @@ export class HeldLock implements OwnLock {
     this.ttl = settings.ttl;
 
     this.deadline = new LeaseDeadline(context.clock);
-    this.pace = pace ?? new HedgedSender(context.store, settings.commandTimeout);
-    this.requests = new RequestOrder(settings.commandTimeout);
+    this.sender = sender ?? new HedgedSender(context.store, settings.commandTimeout);
+    this.serialQueue = new SerialQueue(settings.commandTimeout);
     this.#began = context.clock.monotonic();
-    this.#renewal = new Renewal(this, context.background);
+    this.#renewalTimer = new RenewalTimer(this, context.background);
   }
 
-  static granted(context: Context, { claim, settings, pace, calledAt }: Acquired, grant: Granted): HeldLock {
+  static granted(context: Context, { claim, settings, sender, calledAt }: Acquired, grant: Granted): HeldLock {
     const { fence, wasQueued, address } = grant;
-    const lock = new HeldLock(context, settings, { claim, fence, wasQueued, address, pace, calledAt });
+    const lock = new HeldLock(context, settings, { claim, fence, wasQueued, address, sender, calledAt });
     lock.#prolong(grant);
     return lock;
   }
@@ -132,7 +132,7 @@ export class HeldLock implements OwnLock {
 
   get isCooldown(): boolean {
     const { heldBy, renew } = this.settings;
-    return heldBy === "lease" && !renew && this.keepFor() >= this.deadline.left();
+    return heldBy === "lease" && !renew && this.keepFor() >= this.deadline.timeLeft();
   }
 
   /** When `maxHold` runs out, on the monotonic clock. */
@@ -144,32 +144,32 @@ export class HeldLock implements OwnLock {
   /** Whether the lock stays held when its lease ends at `maxHold`, because a callback or a block is going to release it. */
   get outlastsMaxHold(): boolean {
     const { isMaxHoldDefault, heldBy } = this.settings;
-    return isMaxHoldDefault && (heldBy === "callback" || this.scope?.getDisposal() !== undefined);
+    return isMaxHoldDefault && (heldBy === "callback" || this.usingBlock?.getDisposal() !== undefined);
   }
 
   /** Milliseconds until the lock ends. If its deadline has passed, this call ends it, which runs listeners. */
-  left(): number {
-    const left = this.deadline.left();
-    if (left <= 0 && this.#state === "held") this.lose(this.#renewal.reason);
-    return this.hasEnded ? 0 : Math.max(0, left);
+  timeLeft(): number {
+    const timeLeft = this.deadline.timeLeft();
+    if (timeLeft <= 0 && this.#state === "held") this.lose(this.#renewalTimer.reason);
+    return this.hasEnded ? 0 : Math.max(0, timeLeft);
   }
 
   usable(): boolean {
-    return this.left() > 0 || (this.#state === "unconfirmed" && !this.#context.isClosed);
+    return this.timeLeft() > 0 || (this.#state === "unconfirmed" && !this.#context.isClosed);
   }
 
-  /** Moves the deadline after a response that the key has `left` milliseconds, counted from when the request was sent. */
-  #prolong(granted: Instant & { left: number }): void {
-    const life = minusDrift(granted.left) - (this.settings.margin ?? 0);
-    const left = this.deadline.extend(granted, life);
+  /** Moves the deadline to the response's `timeLeft`, which counts from when the request was sent. */
+  #prolong(granted: Instant & { timeLeft: number }): void {
+    const life = minusDrift(granted.timeLeft) - (this.settings.margin ?? 0);
+    const timeLeft = this.deadline.extend(granted, life);
     const isFirstConfirmation = this.#state === "unconfirmed";
-    if (isFirstConfirmation && left <= 0) {
-      this.lose(this.#renewal.reason);
+    if (isFirstConfirmation && timeLeft <= 0) {
+      this.lose(this.#renewalTimer.reason);
       return;
     }
 
     this.#changeTo("held");
-    if (isFirstConfirmation) this.#renewal.start(left, granted.left - life);
+    if (isFirstConfirmation) this.#renewalTimer.start(timeLeft, granted.timeLeft - life);
   }
 
   /** Gives the lock of a multi-key call the caller's settings, whose `minHold` and `maxHold` count from now. */
@@ -179,40 +179,40 @@ export class HeldLock implements OwnLock {
     this.settings = settings;
     this.fence = fence;
     this.#began = this.#context.clock.monotonic();
-    this.#renewal.start(this.left(), settings.ttl - minusDrift(settings.ttl));
+    this.#renewalTimer.start(this.timeLeft(), settings.ttl - minusDrift(settings.ttl));
   }
 
   /** Most locks are released before their first renewal, so this is created on first use. */
-  #getExtensions(): Extensions {
-    this.#extensions ??= new Extensions(this.#context, this);
-    return this.#extensions;
+  #getExtender(): LockExtender {
+    this.#extender ??= new LockExtender(this.#context, this);
+    return this.#extender;
   }
 
   renew(onLate: OnLate<ExtendReply>): Promise<boolean> {
-    this.scope?.weaken();
-    return this.#getExtensions().renew(onLate);
+    this.usingBlock?.weaken();
+    return this.#getExtender().renew(onLate);
   }
 
   cancelRenewal(): void {
-    this.#extensions?.cancelRenewal();
+    this.#extender?.cancelRenewal();
   }
 
   /** Lets the lock expire at the end of its TTL. */
   stopRenewing(): void {
-    this.#renewal.isStopped = true;
+    this.#renewalTimer.isStopped = true;
   }
 
   verify(): Promise<boolean> {
-    return this.#getExtensions().refresh("verify lock");
+    return this.#getExtender().refresh("verify lock");
   }
 
   /** Also lengthens the later renewals. */
   async extend(ttl: number): Promise<void> {
-    const isHeld = await this.#getExtensions().refresh("extend lock", ttl);
+    const isHeld = await this.#getExtender().refresh("extend lock", ttl);
     if (!isHeld) return;
 
     this.ttl = Math.max(this.ttl, ttl);
-    this.#renewal.extend(this.deadline.mono);
+    this.#renewalTimer.extend(this.deadline.mono);
   }
 
   /** Prolongs or ends the lock, as the response to an extension requires. An ended lock stays ended. */
@@ -239,7 +239,7 @@ export class HeldLock implements OwnLock {
       return;
     }
 
-    this.isKept = true;
+    this.isPastMaxHold = true;
     this.#changeTo("held", this.createLostError("max-hold", KEPT_AFTER_MAX_HOLD));
   }
 
@@ -261,7 +261,7 @@ export class HeldLock implements OwnLock {
     const isFirstLoss = loss !== undefined && !this.loss;
     this.#state = state;
     if (isFirstLoss) this.#recordLoss(loss);
-    if (this.hasEnded) this.#renewal.cancel();
+    if (this.hasEnded) this.#renewalTimer.cancel();
     // Only a release has to wait for a renewal in flight.
     if (this.hasEnded && state !== "released") this.cancelRenewal();
 
@@ -283,21 +283,21 @@ export class HeldLock implements OwnLock {
     return Math.max(0, Math.ceil(minHold - (this.#context.clock.monotonic() - this.#began)));
   }
 
-  toReleaseRequest(receipt: Receipt, { sendWithResult }: ReleaseTerms): ReleaseRequest {
+  toReleaseRequest(receipt: Receipt, { sendWithResult }: ResultOnRelease): ReleaseRequest {
     const { claim, wasQueued } = this;
     const keepFor = () => this.keepFor();
     return { claim, purpose: "release", wasQueued, address: this.#address, receipt, keepFor, sendWithResult };
   }
 
-  /** Ends the lock, and returns its one release, which the caller has to run. Only the first call's terms count. */
-  endForRelease(terms?: ReleaseTerms): Release {
-    this.left();
+  /** Ends the lock, and returns its one release, which the caller has to run. Only the first `onRelease` counts. */
+  endForRelease(onRelease?: ResultOnRelease): Release {
+    this.timeLeft();
     this.#changeTo("released");
 
     // Ending a lock runs the application's listeners, which may have started the release themselves.
     if (this.#release) return this.#release;
 
-    this.#release = new Release(this.#context, this, terms);
+    this.#release = new Release(this.#context, this, onRelease);
     if (this.#isLossWithheld) this.#emitLoss(this.lossError());
     return this.#release;
   }
@@ -314,7 +314,7 @@ export class HeldLock implements OwnLock {
 
   createLostError(reason: LostReason, why: string | undefined = this.settings.whyLost?.[reason]): LockLostError {
     const isDeliberate = reason === "closed" || reason === "max-hold";
-    return lostError(this.keys.name, reason, { why, cause: !isDeliberate && this.#renewal.failure });
+    return lostError(this.keys.name, reason, { why, cause: !isDeliberate && this.#renewalTimer.failure });
   }
 
   emit(event: LeaseEvent): void {
@@ -324,8 +324,8 @@ export class HeldLock implements OwnLock {
     // The default log only prints errors.
     if (hasOnEvent || event.error) {
       emit({ name: keys.name, ms: clock.monotonic() - this.#began, attempts: 1, owner: ownerOf(token), ...event });
-    } else if (this.isKept && event.type === "renewed") {
-      this.#repeatKeptLine();
+    } else if (this.isPastMaxHold && event.type === "renewed") {
+      this.#repeatMaxHoldLine();
     }
   }
 
@@ -334,9 +334,9 @@ export class HeldLock implements OwnLock {
   }
 
   /** A hung job blocks its lock until the process ends, and a single line is easy to miss. */
-  #repeatKeptLine(): void {
-    this.#renewalsWhileKept++;
-    if (this.#renewalsWhileKept % RENEWALS_PER_REMINDER !== 0) return;
+  #repeatMaxHoldLine(): void {
+    this.#renewalsPastMaxHold++;
+    if (this.#renewalsPastMaxHold % RENEWALS_PER_REMINDER !== 0) return;
 
     const { message } = this.createLostError("max-hold", KEPT_AFTER_MAX_HOLD);
     printLine({ kind: "max-hold", name: this.keys.name, message }, this.#context.clock);

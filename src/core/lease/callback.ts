@@ -3,33 +3,33 @@ import { LockOptionsError } from "../../api/errors.ts";
 import type { Lease } from "../../api/lease.ts";
 import { withErrorsIgnored } from "../ignore-errors.ts";
 import type { Hold } from "./hold.ts";
-import { createLease } from "./lease-handle.ts";
+import { createLeaseHandle } from "./lease-handle.ts";
 import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts";
-import type { ReleaseTerms } from "./release.ts";
+import type { ResultOnRelease } from "./release.ts";
 import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
 
 /** Runs the callback, and then releases the lock. `prepareRelease` must not reject. */
 export async function runAndRelease<T>(
   hold: Hold,
   callback: (lease: Lease) => T | PromiseLike<T>,
-  prepareRelease?: (ending: "returned" | "threw") => Promise<ReleaseTerms>,
+  prepareRelease?: (ending: "returned" | "threw") => Promise<ResultOnRelease>,
 ): Promise<T> {
   let result: T;
   try {
-    const returned = callback(createLease(hold));
+    const returned = callback(createLeaseHandle(hold));
     rejectLazyWork(hold, returned);
     result = await returned;
     if (!hold.acceptsEventStream) rejectEventStream(hold, result);
   } catch (error) {
     abortFailedWork(hold, error);
-    const terms = prepareRelease ? await prepareRelease("threw") : undefined;
+    const onRelease = prepareRelease ? await prepareRelease("threw") : undefined;
     // The callback's error matters more than a loss or a failed release.
-    if (!hold.isLeftToExpire) await hold.releaseQuietly(terms);
+    if (!hold.isLeftToExpire) await hold.releaseQuietly(onRelease);
     throw restoreAbortReason(error, lossOf(hold.signal()));
   }
 
-  const terms = prepareRelease ? await prepareRelease("returned") : undefined;
-  const loss = await hold.releaseQuietly(terms);
+  const onRelease = prepareRelease ? await prepareRelease("returned") : undefined;
+  const loss = await hold.releaseQuietly(onRelease);
   if (loss) throw lostErrorWithResult(loss, result);
   return result;
 }
@@ -45,7 +45,7 @@ export function abortFailedWork(hold: Hold, thrown: unknown): void {
 
 /** A callback that has released its lock or handed it over does not expect `request` to protect what follows. */
 function wasEndedByCallback(hold: Hold): boolean {
-  return hold.left() === 0 && !lossOf(hold.signal());
+  return hold.timeLeft() === 0 && !lossOf(hold.signal());
 }
 
 /** An async callback may have finished its work before it returns such a value, so only a direct one is refused. */

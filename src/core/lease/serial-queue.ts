@@ -2,7 +2,7 @@ import type { Clock } from "../../api/clock.ts";
 import { withTimeout } from "../send/timers.ts";
 
 /** Sends the requests of one lock sequentially. */
-export class RequestOrder {
+export class SerialQueue {
   readonly #commandTimeout: number;
   /** The most recent request, while any is in flight. */
   #previous: Promise<unknown> | undefined;
@@ -16,7 +16,7 @@ export class RequestOrder {
    * Sends once the previous requests have settled or timed out. The timeout is needed because promises from a Worker
    * request that has ended never settle. `longestWait` shortens it, in milliseconds.
    */
-  take<T>(clock: Clock, send: () => Promise<T>, longestWait: number = Infinity): Promise<T> {
+  run<T>(clock: Clock, send: () => Promise<T>, longestWait: number = Infinity): Promise<T> {
     const before = this.#previous;
     const timeout = Math.min(this.#queued * this.#commandTimeout, longestWait);
     const turn = before ? withTimeout(clock, timeout, before).then(send, send) : send();

@@ -4,7 +4,7 @@ import type { Dispose } from "../disposable.ts";
  * The block of an `await using` declaration, which we only know by the disposal that it has read from its lease. A block
  * that can never end, such as an abandoned generator, is garbage collected together with that function.
  */
-export class Scope {
+export class UsingBlock {
   #disposal: { deref(): Dispose | undefined };
   #isWeak = false;
 

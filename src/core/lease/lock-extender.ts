@@ -4,7 +4,7 @@ import type { LeaseDeadline } from "../deadline.ts";
 import { Cancellation, interruptedError } from "../send/cancellation.ts";
 import type { HedgedSender } from "../send/hedged-sender.ts";
 import { NO_RETRIES, type RetryLimits, withRetries } from "../send/retry.ts";
-import { RequestOrder } from "./request-order.ts";
+import { SerialQueue } from "./serial-queue.ts";
 import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
 
 /** What the extensions need from their lock. */
@@ -12,12 +12,12 @@ interface Extendable {
   readonly claim: Claim;
   readonly fence: number | undefined;
   readonly ttl: number;
-  readonly requests: RequestOrder;
-  readonly pace: HedgedSender;
+  readonly serialQueue: SerialQueue;
+  readonly sender: HedgedSender;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
   /** Whether the backend has confirmed the lock, and it has not ended since. */
   readonly isHeld: boolean;
-  left(): number;
+  timeLeft(): number;
   usable(): boolean;
   onExtendReply(reply: ExtendReply): void;
 }
@@ -26,18 +26,18 @@ interface Extendable {
  * The requests of one lock before its release: renewals, `extend`, and the checks of `verify`. It decides their order
  * and whether a response may count, but only the lock changes its own state. Each resolves to whether the lock is held.
  */
-export class Extensions {
+export class LockExtender {
   readonly #context: Context;
   readonly #lock: Extendable;
   /** Lets one check at a time join the lock's requests, so that a renewal never waits for more than one. */
-  readonly #checks: RequestOrder;
+  readonly #checks: SerialQueue;
   readonly #unconfirmed: UnconfirmedExtensions = new UnconfirmedExtensions();
   readonly #renewalCancellation: Cancellation = new Cancellation();
 
   constructor(context: Context, lock: Extendable) {
     this.#context = context;
     this.#lock = lock;
-    this.#checks = new RequestOrder(lock.claim.settings.commandTimeout);
+    this.#checks = new SerialQueue(lock.claim.settings.commandTimeout);
   }
 
   /** Sends a single request without retries, because the next renewal is the retry. */
@@ -49,12 +49,12 @@ export class Extensions {
       until: NO_RETRIES,
       usefulUntil: lock.deadline.mono,
       cancellation: this.#renewalCancellation,
-      pace: lock.pace,
+      sender: lock.sender,
     };
 
     // With a short TTL, the timeout of an unanswered `verify` or `extend` would outlast the lock.
     const send = () => this.#sendRefresh("renew lock", lock.ttl, limits, onLate);
-    return lock.requests.take(limits.clock, send, lock.ttl / 3);
+    return lock.serialQueue.run(limits.clock, send, lock.ttl / 3);
   }
 
   /** Stops waiting for the renewal in flight, once the lock has ended. */
@@ -66,10 +66,10 @@ export class Extensions {
   refresh(verb: string, ttl?: number): Promise<boolean> {
     const { clock } = this.#context;
     const { commandTimeout } = this.#lock.claim.settings;
-    const send = () => this.#lock.requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
+    const send = () => this.#lock.serialQueue.run(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
     if (ttl !== undefined) return send();
 
-    return this.#checks.take(clock, send);
+    return this.#checks.run(clock, send);
   }
 
   async #sendRefresh(
@@ -96,7 +96,7 @@ export class Extensions {
 
     if (isExtension) this.#onExtensionConfirmed(reply, ttl);
     else this.#onCheckReply(reply);
-    return this.#lock.left() > 0;
+    return this.#lock.timeLeft() > 0;
   }
 
   #onExtensionConfirmed(reply: ExtendReply, ttl: number): void {
@@ -110,7 +110,7 @@ export class Extensions {
    */
   #onCheckReply(reply: ExtendReply): void {
     const wouldProlong = this.#lock.isHeld && reply.outcome === "held";
-    if (wouldProlong && reply.left <= this.#unconfirmed.longestTtl) return;
+    if (wouldProlong && reply.timeLeft <= this.#unconfirmed.longestTtl) return;
     this.#lock.onExtendReply(reply);
   }
 }
