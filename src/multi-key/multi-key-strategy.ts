@@ -87,7 +87,7 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
   /** As for a single name, the release of a `fair` caller or a loop hands the lock over even without pub/sub. */
   get tag(): Tag | undefined {
     const { settings, names } = this.#options;
-    return settings.fair || names.some(this.#caller.continuesLoop) ? QUEUE_TAG : undefined;
+    return settings.fair || names.some((keys) => this.#caller.polling.continuesLoop(keys)) ? QUEUE_TAG : undefined;
   }
 
   /** Even after a busy response, a late copy would take all of the names. The first name's cleanup stops it. */
@@ -155,7 +155,7 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
     if (waiters) return this.#endAt(busy);
     if (this.#context.clock.monotonic() >= this.#options.pollsUntil) return this.#endAt(busy);
 
-    const pause = this.#caller.pause();
+    const pause = this.#caller.polling.pause();
     return { ...busy, pause: isNotified(this.#store, this.#options.settings) ? pause / NOTIFIED_POLL_RATE : pause };
   }
 

@@ -72,7 +72,7 @@ export class PollingSchedule {
     const untilTurn = fair ? turnsToSleep * this.#turn : SHORT_TURN + shortTurn * ahead;
 
     const backoff = (now - this.#movedAt) / 4;
-    const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.pause();
+    const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.polling.pause();
     const wanted = Math.max(untilTurn, backoff, this.#pauseInSlowQueue(now));
     const pause = Math.min(wanted, longest, this.next + HEARTBEAT_INTERVAL);
 
@@ -82,13 +82,13 @@ export class PollingSchedule {
 
   /** If turns are long, a waiter that assumes short ones uses up a Worker's subrequests. This delay saves them. */
   #pauseInSlowQueue(now: number): number {
-    const { calledAt, settings, spreadDelay } = this.#caller;
+    const { calledAt, settings, polling } = this.#caller;
     const untilServed = (this.#ahead + 1) * this.#provenTurn;
     const untilTimeout = calledAt + settings.wait - now;
 
     // The delay also shrinks toward the timeout. If the queue speeds up then, a long sleep makes its waiters time out.
     const expectedWait = Math.min(untilServed, untilTimeout);
-    return Math.min(PART_OF_EXPECTED_WAIT * expectedWait, Math.max(LONGEST_SLOW_PAUSE, spreadDelay()));
+    return Math.min(PART_OF_EXPECTED_WAIT * expectedWait, Math.max(LONGEST_SLOW_PAUSE, polling.spreadDelay()));
   }
 
   #observe(ahead: number, now: number): void {

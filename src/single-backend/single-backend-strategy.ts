@@ -67,8 +67,8 @@ export class SingleBackendStrategy implements AcquireStrategy {
 
   /** The release of a `fair` caller or a loop hands the lock over even without pub/sub, so pollers must know to queue. */
   get tag(): Tag | undefined {
-    const { settings, keys, continuesLoop } = this.#caller;
-    return settings.fair || continuesLoop(keys) ? QUEUE_TAG : undefined;
+    const { settings, keys, polling } = this.#caller;
+    return settings.fair || polling.continuesLoop(keys) ? QUEUE_TAG : undefined;
   }
 
   /** Once the caller is queued, a failed request is retried before its entry expires, unless the backend is overloaded. */
@@ -127,7 +127,7 @@ export class SingleBackendStrategy implements AcquireStrategy {
       : await this.#queues.runner.acquire(claim, { fence: settings.fence, wantsTimeLeft }, send);
 
     // `relayed` means busy, and that the lock may pass from holder to holder without ever being free, as permits do.
-    const mayStarve = settings.isShared || (reply.outcome === "relayed" && !this.#caller.yieldsToLoop());
+    const mayStarve = settings.isShared || (reply.outcome === "relayed" && !this.#caller.polling.yieldsToLoop());
     // A shared caller cannot tell a loop from other holders, so joining sooner would raise the bill of every short wait.
     const queueAfter = settings.isShared ? QUEUE_AFTER : Math.min(QUEUE_AFTER, POLLING_SHARE * settings.wait);
     if (mayStarve && !settings.acceptsStarvation) this.#mustQueue = reply.mono - began >= queueAfter;
@@ -226,7 +226,7 @@ export class SingleBackendStrategy implements AcquireStrategy {
     // Without messages, one waiter per process polls, and more often as its turn approaches.
     if (isFirstInProcess && !expectsMessage) {
       const untilNextPoll = Math.min(entry.schedule.after(entry.ahead, now), this.#chooseLongestPause(now));
-      return Math.min(untilNextPoll, Math.max(untilExpiry, this.#caller.spreadDelay()));
+      return Math.min(untilNextPoll, Math.max(untilExpiry, this.#caller.polling.spreadDelay()));
     }
 
     // This delay is only a fallback, because a message or the heartbeat timer in `LocalQueues` wakes the caller.
@@ -236,10 +236,10 @@ export class SingleBackendStrategy implements AcquireStrategy {
 
   /** Returns the longest delay between two polls from the queue. Beyond `LONGEST_COVERED_PAUSE`, the entry expires. */
   #chooseLongestPause(now: number): number {
-    const { settings, calledAt, spreadDelay } = this.#caller;
+    const { settings, calledAt, polling } = this.#caller;
     if (settings.fair) return LONGEST_COVERED_PAUSE;
     // The caller may have chosen a long `retry` to save requests.
-    if (spreadDelay() === 0) return Infinity;
+    if (polling.spreadDelay() === 0) return Infinity;
     // Newcomers would keep joining the holders ahead of a caller that needs several of them to leave.
     if (settings.limit === 1 || settings.weight > 1) return LONGEST_COVERED_PAUSE;
 

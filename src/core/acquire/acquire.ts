@@ -2,10 +2,9 @@
 // the attempts. Times are on the monotonic clock, and durations are in milliseconds.
 import type { Failure } from "../../backend/failures.ts";
 import type { Done, Granted } from "../../backend/store.ts";
-import { atLeastShortestDelay, backoff, DEFAULT_RETRY } from "../backoff.ts";
+import { backoff } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import { type Acquisition, type AttemptResult, isTokenSpent } from "./acquisition.ts";
-import { NOT_SPREAD } from "./spread.ts";
 
 /** How many attempts a call that does not wait makes in quick succession while a quorum's votes are split. */
 const MAX_SPLIT_VOTES = 4;
@@ -66,7 +65,8 @@ function sleepWhileWaiting(
   if (isTokenSpent(result)) return undefined;
 
   const retryAfter = failureOf(result)?.retryAfter;
-  return retryAfter ? sleepInOverload(acquisition, retryAfter, now) : sleepUntilPoll(acquisition, result, now);
+  if (retryAfter) return sleepInOverload(acquisition, retryAfter, now);
+  return acquisition.delays.sleep(acquisition.strategy, result.outcome === "busy" ? result : undefined, now);
 }
 
 /** Callers must not return to an overloaded backend together, and a notification must not wake them. */
@@ -76,56 +76,6 @@ async function sleepInOverload(
   now: number,
 ): Promise<void> {
   await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), budget.untilLastAttempt(now)));
-}
-
-/** Sleeps for one delay, or for several while this instance holds the lock itself. A notification ends the sleep. */
-async function sleepUntilPoll(acquisition: Acquisition<Done>, result: AttemptResult, now: number): Promise<void> {
-  const { context, budget, wait } = acquisition;
-  const jitter = chooseJitter(acquisition, now);
-
-  for (let from = now; ;) {
-    const pause = atLeastShortestDelay(acquisition.chooseDelay()) + jitter;
-    const longestPause = untilRequiredAttempt(acquisition, from);
-    const delay = Math.min(pause, longestPause);
-    if (delay <= 0 || wait.wasWoken) return;
-    await wait.sleepUntilWoken(delay);
-
-    // A timer can fire early or late, so both its delay and the clock have to be short of that attempt.
-    const wokeAt = context.clock.monotonic();
-    if (Math.max(pause, wokeAt - from) >= longestPause) return;
-    if (claimPoll(acquisition, result, wokeAt)) return;
-
-    budget.omitAttempt();
-    from = wokeAt;
-  }
-}
-
-/** Callers that split a quorum's votes would do so again if they retried together. */
-function chooseJitter(acquisition: Acquisition<Done>, now: number): number {
-  const { context, budget } = acquisition;
-  return acquisition.hasReleased() ? 2 * context.clock.random() * budget.attemptDuration(now) : 0;
-}
-
-/** The last attempt, and the one at the holder's expiry, are never later than this and never omitted. */
-function untilRequiredAttempt(acquisition: Acquisition<Done>, now: number): number {
-  const { budget } = acquisition;
-  // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
-  const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? budget.untilHolderExpires(now) : Infinity;
-  return Math.min(untilExpiry, budget.untilLastAttempt(now));
-}
-
-/** Returns whether the poll that is due now has to be sent. */
-function claimPoll(acquisition: Acquisition<Done>, result: AttemptResult, now: number): boolean {
-  if (!mayOmitPolls(acquisition, result)) return true;
-
-  const { context, claim } = acquisition;
-  return context.localHolders.claimPoll(claim.keys.lock, now, { yieldsToLoop: acquisition.yieldsToLoop() });
-}
-
-/** A caller that has chosen its own delays, or that counts requests or responses, gets every poll. */
-function mayOmitPolls({ settings }: Acquisition<Done>, result: AttemptResult): boolean {
-  if (result.outcome !== "busy" || !result.isPlainPoll) return false;
-  return settings.retry === DEFAULT_RETRY && settings.maxAttempts === Infinity && settings.maxOutage === undefined;
 }
 
 /** Accepts the first result, except that it repeats a quorum's split vote. */
