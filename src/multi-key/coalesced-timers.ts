@@ -1,5 +1,6 @@
 // Keeps the locks of one call in step, so that an adapter can send their renewals and retries in one request.
 import type { Clock, Timer } from "../api/clock.ts";
+import type { LockStore } from "../backend/store.ts";
 import { MAX_TIMER_SLACK, timerSlack } from "../backend/timer-slack.ts";
 import type { Context } from "../core/context.ts";
 
@@ -77,7 +78,7 @@ class CoalescingClock implements Clock {
 }
 
 /** Returns the context for one call. */
-export function withCoalescedTimers(context: Context): Context {
+export function withCoalescedTimers<Store extends LockStore>(context: Context<Store>): Context<Store> {
   return {
     ...context,
     clock: new CoalescingClock(context.clock),

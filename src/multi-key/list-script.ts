@@ -3,9 +3,11 @@ import { classify } from "../backend/failures.ts";
 import { malformedReplyError, type Reply } from "../backend/reply.ts";
 import type { ScriptRunner } from "../backend/script-runner.ts";
 import type { Claim, SendRequest } from "../backend/store.ts";
-import { queueKeysOf } from "../protocol/keys.ts";
+import type { Context } from "../core/context.ts";
+import { type Keys, queueKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
-import { idOf } from "../protocol/token.ts";
+import { ID_LENGTH, idOf } from "../protocol/token.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 
 /** The value of each lock, as its own shard has it. */
 export type LockValues = readonly unknown[];
@@ -14,6 +16,33 @@ export type ListReply = Reply<OutcomeOf<"list-acquire">> & {
   /** The read that was sent alongside the script, which it may have overtaken. It resolves to nothing if it fails. */
   earlyRead: Promise<LockValues | undefined> | undefined;
 };
+
+/** The names that one acquisition takes together. It only has the first name's token, so this mints the others. */
+export class NameList {
+  readonly names: readonly Keys[];
+  readonly #context: Context<SingleBackendStore>;
+  /** A late grant makes the acquisition replace its token, while the earlier ones still need their cleanup. */
+  readonly #scriptByClaim = new Map<Claim, ListScript>();
+
+  constructor(context: Context<SingleBackendStore>, names: readonly Keys[]) {
+    this.#context = context;
+    this.names = names;
+  }
+
+  /** Returns the requests with the tokens that belong to this claim of the first name. */
+  scriptFor(claim: Claim): ListScript {
+    const script =
+      this.#scriptByClaim.get(claim) ?? new ListScript(this.#context.store.runner, this.#mintClaims(claim));
+    this.#scriptByClaim.set(claim, script);
+    return script;
+  }
+
+  #mintClaims(first: Claim): Claim[] {
+    const ending = first.token.slice(ID_LENGTH);
+    const mintToken = () => this.#context.tokens.mint(undefined) + ending;
+    return this.names.map((keys) => (keys === first.keys ? first : { ...first, keys, token: mintToken() }));
+  }
+}
 
 /** The requests for a list of locks with one set of tokens. */
 export class ListScript {

@@ -13,10 +13,12 @@ import { Hold } from "../core/lease/hold.ts";
 import { withTimeout } from "../core/send/timers.ts";
 import { isRetriedSingleAttempt, type Settings, timeForRetries, waitsForHolder } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
+import type { SingleBackendStore } from "../single-backend/single-backend-store.ts";
 import { withCoalescedTimers } from "./coalesced-timers.ts";
 import { joinLocks } from "./join.ts";
 import { ListLength } from "./list-length.ts";
-import { type BusyName, isNotified, MultiKeyStrategy } from "./multi-key-strategy.ts";
+import { type ListScript, NameList } from "./list-script.ts";
+import { type BusyName, isNotified, MultiKeyStrategy, type Obstructed } from "./multi-key-strategy.ts";
 
 /** Compares keys by code unit. Every caller that waits with a lock takes them in this order, which prevents deadlocks. */
 const byKey = (a: Keys, b: Keys) => (a.lock < b.lock ? -1 : 1);
@@ -46,8 +48,8 @@ type ScriptResult = StepResult | BusyName | "one by one";
  * 3. It takes the rest in order, so that callers of single names cannot starve it.
  */
 export class MultiKeyAcquisition {
-  /** Its timers are in step, unlike those of `#instanceContext`. */
-  readonly #context: Context;
+  /** Its timers are coalesced, unlike those of `#instanceContext`. */
+  readonly #context: Context<SingleBackendStore>;
   readonly #instanceContext: Context;
   /** In the caller's order. */
   readonly #names: readonly Keys[];
@@ -71,7 +73,9 @@ export class MultiKeyAcquisition {
   #retries = 0;
 
   constructor(context: Context, names: readonly Keys[], settings: Settings) {
-    this.#context = Object.assign(withCoalescedTimers(context), { emit: withOneWaitingEventPerName(context.emit) });
+    // `createLocks` rejects multi-key locks on a quorum.
+    const coalesced = withCoalescedTimers(context as Context<SingleBackendStore>);
+    this.#context = Object.assign(coalesced, { emit: withOneWaitingEventPerName(context.emit) });
     this.#instanceContext = context;
     this.#names = names;
     this.#sorted = names.toSorted(byKey);
@@ -83,7 +87,7 @@ export class MultiKeyAcquisition {
     this.#claimedGaps = names.filter(({ lock }) => context.localHolders.claimGap(lock, this.#calledAt));
     this.#wait = new Wait(context, undefined, () => this.#waitEndsAt);
     this.#outageLimit = new OutageLimit(context, settings);
-    this.#listLength = new ListLength(context, settings);
+    this.#listLength = new ListLength(this.#context, settings);
   }
 
   /** Resolves to `undefined` if `ifAvailable` is set and any of the locks is held. */
@@ -207,29 +211,35 @@ export class MultiKeyAcquisition {
     for (let taken = 0; taken < names.length;) {
       if (this.#listLength.current === 1) return "one by one";
 
-      const list = names.slice(taken, taken + this.#listLength.current);
+      const list = new NameList(this.#context, names.slice(taken, taken + this.#listLength.current));
       // A call only polls while it holds nothing.
-      const options = { names: list, settings: this.#settingsPerName, pollsUntil: taken > 0 ? NO_POLLING : pollsUntil };
-      const strategy = new MultiKeyStrategy(this.#context, options, this.#startStep());
-      const ending = await strategy.run();
+      const acquisition = this.#createListAcquisition(list, taken > 0 ? NO_POLLING : pollsUntil);
+      const ending = await acquire(acquisition);
       if (!ending) return "unavailable";
 
-      this.#countRetries(strategy.acquisition);
+      this.#countRetries(acquisition);
+      const script = list.scriptFor(acquisition.claim);
       if (ending.outcome === "granted") {
-        this.#holdList(strategy, ending);
-        taken += list.length;
+        this.#holdList(acquisition, script, ending);
+        taken += list.names.length;
         continue;
       }
 
-      if (strategy.script.mayHoldLocks) await this.#awaitCleanup(strategy.acquisition, ending.failure);
+      if (script.mayHoldLocks) await this.#awaitCleanup(acquisition, ending.failure);
       if (typeof ending.obstacle === "object") return ending.obstacle;
-      this.#listLength.shorten(ending.obstacle, list.length);
+      this.#listLength.shorten(ending.obstacle, list.names.length);
     }
     return "acquired";
   }
 
-  #holdList({ acquisition, script }: MultiKeyStrategy, grant: Granted): void {
-    const { claims } = script;
+  #createListAcquisition(list: NameList, pollsUntil: number): Acquisition<Obstructed> {
+    return new Acquisition(this.#context, list.names[0] as Keys, this.#settingsPerName, {
+      ...this.#startStep(),
+      createStrategy: (caller, call) => new MultiKeyStrategy(caller, call, { list, pollsUntil }),
+    });
+  }
+
+  #holdList({ report }: Acquisition<Done>, { claims }: ListScript, grant: Granted): void {
     this.#isJoined = claims.length === this.#names.length;
     const settings = this.#isJoined ? this.#settings : this.#settingsPerName;
     const granted = { ...grant, fence: settings.fence ? grant.fence : undefined };
@@ -238,7 +248,7 @@ export class MultiKeyAcquisition {
       const acquired = { claim: { ...claim, settings }, settings, calledAt: this.#calledAt };
       this.#locks.push(HeldLock.granted(this.#context, acquired, granted));
     }
-    for (const { keys } of claims.slice(1)) acquisition.report.onAcquired(keys);
+    for (const { keys } of claims.slice(1)) report.onAcquired(keys);
   }
 
   /** The next step would otherwise find the call's own tokens, and take them for a holder. */

@@ -82,6 +82,7 @@ export class SingleBackendStore implements LockStore {
     return alone.outcome === "held" ? alone : extend(keys.record).catch(() => alone);
   }
 
+  /** Makes a lock part of a multi-key lock: resets its TTL and raises its last fencing token to at least `fence`. */
   join({ keys, token, settings }: Claim, fence: number, send: SendRequest): Promise<ExtendReply> {
     const { ttl, recordTtl } = settings;
     return this.runner.script(send, "join", [keys.lock, keys.record], { token, ttl, recordTtl, fence });
