@@ -147,10 +147,15 @@ export class HeldLock implements OwnLock {
     return isMaxHoldDefault && (heldBy === "callback" || this.usingBlock?.getDisposal() !== undefined);
   }
 
-  /** Milliseconds until the lock ends. If its deadline has passed, this call ends it, which runs listeners. */
+  /** Ends the lock if its deadline has passed, which runs listeners. */
+  expireIfDue(timeLeft: number = this.deadline.timeLeft()): void {
+    if (timeLeft <= 0 && this.#state === "held") this.lose(this.#renewalTimer.reason);
+  }
+
+  /** Milliseconds until the lock ends. It can also expire the lock. */
   timeLeft(): number {
     const timeLeft = this.deadline.timeLeft();
-    if (timeLeft <= 0 && this.#state === "held") this.lose(this.#renewalTimer.reason);
+    this.expireIfDue(timeLeft);
     return this.hasEnded ? 0 : Math.max(0, timeLeft);
   }
 
@@ -291,7 +296,7 @@ export class HeldLock implements OwnLock {
 
   /** Ends the lock, and returns its one release, which the caller has to run. Only the first `onRelease` counts. */
   endForRelease(onRelease?: ResultOnRelease): Release {
-    this.timeLeft();
+    this.expireIfDue();
     this.#changeTo("released");
 
     // Ending a lock runs the application's listeners, which may have started the release themselves.

@@ -141,24 +141,23 @@ export class Hold implements OwnLease {
   }
 
   /** Ends the lease if its deadline has passed, because timers are late when the event loop was blocked. */
-  #noticeExpiry(): void {
+  #expireIfDue(): void {
     if (this.hasEnded || this.#heldLocks === 0) return;
     if (this.#deadline.timeLeft() > 0) return;
 
-    for (const lock of this.locks) lock.timeLeft();
+    for (const lock of this.locks) lock.expireIfDue();
     this.#updateDeadline();
   }
 
-  /** If the deadline has passed, this call ends the lease, which aborts its signal. So do the next four. */
   isHeld(): boolean {
-    this.#noticeExpiry();
+    this.#expireIfDue();
     return !this.hasEnded && !this.isUnconfirmed;
   }
 
   /** Milliseconds until the lease ends. */
   timeLeft(): number {
     const timeLeft = this.#updateDeadline().timeLeft();
-    if (timeLeft <= 0) this.#noticeExpiry();
+    if (timeLeft <= 0) this.#expireIfDue();
     return this.hasEnded ? 0 : Math.max(0, timeLeft);
   }
 
@@ -168,7 +167,7 @@ export class Hold implements OwnLease {
   }
 
   signal(): Signal {
-    this.#noticeExpiry();
+    this.#expireIfDue();
     this.#controller ??= new AbortController();
     if (this.#abortReason) this.#controller.abort(this.#abortReason);
     return this.#controller.signal;
@@ -176,7 +175,7 @@ export class Hold implements OwnLease {
 
   /** Aborts the signal although the lease is not lost. Does nothing once it has ended. */
   abort(reason: Error): void {
-    this.#noticeExpiry();
+    this.#expireIfDue();
     if (this.hasEnded) return;
 
     this.#abortReason ??= reason;
