@@ -2,7 +2,8 @@
 import { LockOptionsError } from "../../api/errors.ts";
 import type { SerializedLease } from "../../api/lease.ts";
 import type { AcquireOptions } from "../../api/options.ts";
-import type { LockTarget } from "../../backend/store.ts";
+import type { StoreSettings } from "../../backend/store.ts";
+import type { Keys } from "../../protocol/keys.ts";
 import { isToken, ownerOf, splitTokens } from "../../protocol/token.ts";
 import { isCommonSeconds } from "../duration.ts";
 import { applyOptions, type RawOptions } from "../options.ts";
@@ -40,7 +41,7 @@ function atLeastTtl(maxHold: unknown, ttl: unknown): unknown {
 }
 
 /** The owner is part of the token, so the receiver cannot change it. An instance's default is only meant for new locks. */
-export function rejectOtherOwner(token: string, owner: string | undefined): void {
+function rejectOtherOwner(token: string, owner: string | undefined): void {
   if (owner === undefined) return;
   if (owner === (ownerOf(token) ?? "")) return;
 
@@ -50,23 +51,29 @@ export function rejectOtherOwner(token: string, owner: string | undefined): void
 }
 
 /** Returns the grant for each name of the lease. */
-export function restoredGrants({ token, fence, fair }: SerializedLease, locks: readonly LockTarget[]): Grant[] {
+export function restoredGrants(
+  { token, fence, fair }: SerializedLease,
+  names: readonly Keys[],
+  settings: StoreSettings,
+  owner: string | undefined,
+): Grant[] {
   if (typeof token !== "string") rejectOption("token", token, "the token of a lease");
 
   const tokens = splitTokens(token);
   if (!tokens.every(isToken)) {
     throw new LockOptionsError("The token was not created by holdfast. Pass the object that handOver() returned.");
   }
-  if (tokens.length !== locks.length) {
+  if (tokens.length !== names.length) {
     throw new LockOptionsError(
-      `The token is for ${tokens.length} locks, but "names" has ${locks.length}. Pass the object that handOver() returned.`,
+      `The token is for ${tokens.length} locks, but "names" has ${names.length}. Pass the object that handOver() returned.`,
     );
   }
 
   // MongoDB stores undefined as null.
   const isValidFence = fence == null || (Number.isSafeInteger(fence) && fence > 0);
   if (!isValidFence) rejectOption("fence", fence, "a positive integer");
+  for (const each of tokens) rejectOtherOwner(each, owner);
 
   const shared = { fence: fence ?? undefined, wasQueued: !!fair, isRestored: true };
-  return locks.map((lock, index) => ({ ...shared, claim: { ...lock, token: tokens[index] as string } }));
+  return names.map((keys, index) => ({ ...shared, claim: { keys, settings, token: tokens[index] as string } }));
 }
