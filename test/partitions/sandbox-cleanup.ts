@@ -1,5 +1,5 @@
 // Checks that a run stays inside its sandbox. It needs root as the runs do, so the nightly workflow starts it, with
-// `npx node --test test/partitions/sandbox-cleanup.ts`.
+// `node --test test/partitions/sandbox-cleanup.ts`.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
