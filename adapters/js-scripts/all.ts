@@ -1,3 +1,4 @@
+// This folder has a JavaScript port of each Lua script, for the backends that are not Redis.
 import { NAME_BY_SOURCE } from "../../src/protocol/all.ts";
 import { type Arguments, readArguments, type ScriptName, splitResult } from "../../src/protocol/signatures.ts";
 import { flightAcquire, flightQuery, flightStore } from "./flight-scripts.ts";

@@ -1,3 +1,4 @@
+// This folder runs a script's port on one versioned row per lock, in any database that implements `RowStore`.
 import type { Change, Reservation, Row } from "./row.ts";
 import type { Step } from "./step.ts";
 

@@ -1,4 +1,4 @@
-// What the Redis and Upstash adapters pass to their senders.
+// This folder has what several backends share. This file is what the Redis and Upstash adapters pass to their senders.
 
 import type { Transport } from "../../src/api/transport.ts";
 import { isReleaseScript, OpenRequests, type TokenRequests } from "./open-requests.ts";

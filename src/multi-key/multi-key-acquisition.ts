@@ -1,3 +1,4 @@
+// This folder acquires several names as one lock.
 import { isLockError } from "../api/errors.ts";
 import type { LockEvent } from "../api/events.ts";
 import { type Failure, timeoutFailure } from "../backend/failures.ts";

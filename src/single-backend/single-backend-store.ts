@@ -1,3 +1,4 @@
+// This folder chooses the scripts for a single backend, and has the wait queue and its notifications.
 import type { Clock } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";

@@ -1,4 +1,4 @@
-// Sends the commands of the ioredis adapter.
+// This folder has what only the ioredis adapter needs. This file sends its commands.
 
 import type { Transport } from "../../../src/api/transport.ts";
 import type { SendCommand } from "../../support/command.ts";

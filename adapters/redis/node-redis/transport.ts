@@ -1,4 +1,4 @@
-// Sends the commands of the node-redis adapter.
+// This folder has what only the node-redis adapter needs. This file sends its commands.
 
 import type { Transport } from "../../../src/api/transport.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";

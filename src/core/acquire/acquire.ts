@@ -1,5 +1,5 @@
-// The three ways to acquire a lock. Each loop decides when to try again and how its call ends, and `Acquisition` makes
-// the attempts. Times are on the monotonic clock, and durations are in milliseconds.
+// This folder waits until a lock is granted. Each of the three loops here decides when to try again and how its call
+// ends, and `Acquisition` makes the attempts. Times are on the monotonic clock, and durations are in milliseconds.
 import type { Failure } from "../../backend/failures.ts";
 import type { Done, Granted } from "../../backend/store.ts";
 import { backoff } from "../backoff.ts";

@@ -1,3 +1,4 @@
+// This folder keeps a granted lock: it renews it, reports its loss and releases it.
 import type { LockLostError } from "../../api/errors.ts";
 import type { SerializedLease } from "../../api/lease.ts";
 import type { Signal } from "../../api/signal.ts";

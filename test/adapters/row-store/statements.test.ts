@@ -1,4 +1,4 @@
-// What the engine sends, over a real SQLite database whose statements a test can watch and fail.
+// What the row store sends, over a real SQLite database whose statements a test can watch and fail.
 import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";

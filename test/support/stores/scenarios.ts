@@ -1,4 +1,4 @@
-// Scenarios that every backend on the engine must pass. Call them at the top level of a test file.
+// Scenarios that every row store must pass. Call them at the top level of a test file.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
