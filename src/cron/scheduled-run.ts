@@ -312,9 +312,9 @@ export class ScheduledRun {
 
   /** The backend also accepts a record if it has another with the same number, such as the previous holder's finish. */
   async #confirmStart({ claim, send }: AttemptRequest, number: number, text: string): Promise<boolean> {
-    // A backend that has shown no record may still have the number of a deleted result.
-    const { resultsAfter = ANY_RESULT } = this.#filter;
-    const knowsStoredNumber = this.#results.readsWithGrant && resultsAfter !== ANY_RESULT;
+    // Unless the grant has found a history, the backend may have the number of a failure or a deleted result.
+    const { resultsAfter = ANY_RESULT, hasFoundHistory } = this.#filter;
+    const knowsStoredNumber = this.#results.readsWithGrant && hasFoundHistory;
     if (knowsStoredNumber && resultsAfter < number) return true;
 
     const stored = await openResultStore(this.#context, new AnyResult()).read(claim, send);

@@ -1,6 +1,7 @@
 // What a job may return, and what `singleFlight` does under its name.
 import { describe, expect, test, vi } from "vitest";
 import { lastRun } from "../../src/cron.ts";
+import { createLocks, type Transport } from "../../src/index.ts";
 import { deleteResult, singleFlight } from "../../src/single-flight.ts";
 import { failsWith } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
@@ -109,6 +110,28 @@ describe.for([
 
     expect(await call({}, vi.fn())).toEqual({ cron: 1, runs: [[2]] });
   });
+});
+
+test("a start is recorded although a failure with its number has replaced the history that it knew", async () => {
+  const { clock, store, locks } = virtualLocks();
+  const schedule = new Schedule({ clock, locks });
+  await schedule.call(schedule.before(60 * SECOND));
+  let requests = 0;
+  const overtaken: Transport = {
+    set: (...args) => store.set(...args),
+    async eval(...args) {
+      if (++requests === 2) {
+        await deleteResult(locks, "x");
+        await singleFlight(locks, "x", FRESH, fail).catch(() => {});
+      }
+      return store.eval(...args);
+    },
+  };
+  let onRecord: Date | undefined;
+
+  await schedule.call({}, async () => (onRecord = (await lastRun(locks, "x"))?.at), createLocks(overtaken, { clock }));
+
+  expect(onRecord).toEqual(schedule.at);
 });
 
 describe("a fresh call on a quorum keeps a history", () => {
