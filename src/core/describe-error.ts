@@ -22,14 +22,24 @@ const PRISMA_ROW = /(` invocation)(?::| in)\n(?:(?!` invocation(?::| in)\n).)*?\
 const COLOR = /\p{Cc}\[[\d;]*m/gu;
 
 /** A stack frame that has a position, but not in a package or the runtime. */
-const APPLICATION_FRAME = /^ +(at(?!.*(?:node_modules|[ (](?:node|ext):)) .+:\d+:\d+\)?)$/m;
+const APPLICATION_FRAME = /^ +(at(?!.*(?:node_modules|[ (](?:node|ext):)) .+:\d+:\d+\)?)$/gm;
 
-/** Returns the error's message, its causes and the application's own stack frame. */
+/** A message can have any number of lines that resemble frames, but the real ones come last. */
+const MAX_SEARCHED_FRAMES = 100;
+
+/** Returns the error's message, its causes and the application's own stack frame. Never throws. */
 export function describeError(error: unknown): string {
-  // The stack starts with the message, whose lines may resemble frames.
-  const [, frame = ""] = APPLICATION_FRAME.exec(`${Object(error).stack}`.replace(messageOf(error), "")) ?? [];
-  const reason = isLockError(error) ? error.message : `${describeWithCauses(error)} ${frame}`;
-  return reason.trim();
+  try {
+    return isLockError(error) ? error.message : `${describeWithCauses(error)} ${findFrame(error)}`.trim();
+  } catch {
+    return "an unreadable error";
+  }
+}
+
+/** The stack starts with the message as it was at first. The application may have added to it since. */
+function findFrame(error: unknown): string {
+  const frames = Array.from(`${Object(error).stack}`.matchAll(APPLICATION_FRAME), ([, frame = ""]) => frame);
+  return frames.slice(-MAX_SEARCHED_FRAMES).find((frame) => !messageOf(error).includes(frame)) ?? "";
 }
 
 function describeWithCauses(error: unknown, depth = 3): string {

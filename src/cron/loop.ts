@@ -1,13 +1,13 @@
 // When `schedule` makes a call. It asks which period is current instead of counting ticks, so nothing piles up behind a
 // slow run. Times and durations are in milliseconds.
 import { isLockError, type LockLostError } from "../api/errors.ts";
+import { printMessage } from "../core/default-log.ts";
 import { createDeferred } from "../core/deferred.ts";
-import { withErrorsIgnored } from "../core/ignore-errors.ts";
+import { describeError } from "../core/describe-error.ts";
 import { onAbort } from "../core/send/abort-listeners.ts";
 import { Cancellation, cancelledError } from "../core/send/cancellation.ts";
 import { sleep } from "../core/send/timers.ts";
 import { type Job, MAX_POLL_DELAY } from "./job.ts";
-import { logError } from "./log.ts";
 import { type DueTime, occasionOfSchedule } from "./occasion.ts";
 import type { LoopSettings } from "./options.ts";
 import { waitForTurn } from "./pacing.ts";
@@ -124,7 +124,9 @@ export class ScheduleLoop {
 
   /** Never rejects. If `onError` fails, the default log gets the error that it was given. */
   async #report(error: unknown): Promise<void> {
-    const log = withErrorsIgnored(() => logError(this.#job.keys.name, error));
+    // The name is not masked, because it comes from the application's code, and not from a request.
+    const log = () =>
+      printMessage(`Scheduled job ${JSON.stringify(this.#job.keys.name)} failed: ${describeError(error)}`);
     const { onError = log } = this.#options;
     try {
       await onError(error);

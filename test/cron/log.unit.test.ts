@@ -195,6 +195,21 @@ test("a line of the message is not taken for the frame", async () => {
   expect(line).toContain("log.unit.test.ts");
 });
 
+test("a line of the message is not taken for the frame after the job has added a prefix", async () => {
+  const error = new Error("no database\n  at postgres://app:s3cret@db:5432:1");
+  error.stack = `${error.stack}`;
+  error.message = `sync failed: ${error.message}`;
+
+  const line = await logOf(error);
+
+  expect(line).not.toContain("s3cret");
+  expect(line).toContain("log.unit.test.ts");
+});
+
+test("an error that cannot be converted to text is still logged", async () => {
+  expect(await logOf({ message: "Command failed: sync\n", stderr: Object.create(null) })).toContain("unreadable");
+});
+
 const ROW = `{
   data: {
     token: "s3cret",
