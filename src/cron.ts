@@ -149,7 +149,7 @@ export async function isOverdue(locks: Locks, name: string, options: OverdueOpti
 
 /**
  * Returns up to 20 of a job's runs and due times without a run, the latest first. Such a due time appears after half the
- * interval (from five minutes to an hour), or after `grace` if that is shorter.
+ * interval (from five minutes to an hour), or after `grace` if that is shorter. The latest run is always included.
  *
  * @param locks An instance from `createLocks`.
  * @param name The name that was passed to `schedule` or `runScheduled`.

@@ -50,7 +50,8 @@ function listDueTimesWithoutRun(state: JobState, settings: OverdueSettings, now:
   // The job may have been added or moved after an earlier due time.
   const followedSince = runs.find((run) => matchesExpression(run, expression))?.scheduledAt ?? Infinity;
   const oldest = runs[0]?.scheduledAt ?? -Infinity;
-  const maxCount = runs.length > 0 ? MAX_RUNS : 1;
+  // This leaves a row for the latest run, however many due times have followed it.
+  const maxCount = runs.length > 0 ? MAX_RUNS - 1 : 1;
 
   const dueTimes: RecentRun[] = [];
   let period = expression.periodAt(now - Math.min(grace, MIN_MARGIN));

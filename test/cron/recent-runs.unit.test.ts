@@ -68,10 +68,10 @@ test("a job without a history only has its latest due time", async () => {
   expect(await listAt(new Fleet(HOURLY), 130 * MINUTE)).toEqual(["60 unknown"]);
 });
 
-test("a job that has stopped long ago has 20 rows", async () => {
+test("a job that has stopped long ago has 20 rows, which include its last run", async () => {
   const rows = await listAt(await createFleetWithHistory(), 30 * DAY, { cron: "* * * * * *" });
 
-  expect([rows.length, rows[0]]).toEqual([20, `${30 * 1440 - 5} missed`]);
+  expect([rows.length, rows[0], rows.at(-1)]).toEqual([20, `${30 * 1440 - 5} missed`, "60 finished"]);
 });
 
 test("the schedule is required", async () => {
