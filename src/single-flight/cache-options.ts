@@ -8,7 +8,7 @@ import { type FlightSettings, MONTH, readFlightOptions, readKeep } from "./optio
 
 /** Options for `cached`. A duration is in milliseconds or a string such as `"5m"`. */
 export interface CachedOptions<Value, Result> {
-  /** How long a result is fresh, counted from the start of its computation. At most 30 days, together with `stale`. */
+  /** How long a result is fresh, from the start of its computation. With `stale`, from 0 (no cache) to 30 days. */
   keep: Duration;
   /**
    * How much longer callers receive the result immediately, while one of them refreshes it in the background.

@@ -1,7 +1,6 @@
 import { isLockError, LockTimeoutError } from "../api/errors.ts";
-import type { Lease } from "../api/lease.ts";
 import { addCommitment } from "../core/commitment.ts";
-import type { Internals } from "../core/context.ts";
+import type { Compute, Internals } from "../core/context.ts";
 import { printLine } from "../core/default-log.ts";
 import { describeError } from "../core/describe-error.ts";
 import { keepAlive } from "../core/keep-alive.ts";
@@ -19,8 +18,6 @@ const MAX_NAME_BYTES = 1015;
 
 /** A source that fails within this many milliseconds is answering, as with "not found". A slower one may be overloaded. */
 const QUICK_FAILURE = 2000;
-
-type Compute = (lease: Lease) => unknown;
 
 /** One call to `cached`, which runs its callback at most once. See "The cache" in docs/internals/protocol.md. */
 export class CachedCall<Value, Result> {
@@ -56,12 +53,15 @@ export class CachedCall<Value, Result> {
   /** Resolves to false if the call has to bypass the cache. */
   async #useCache(): Promise<boolean> {
     if (typeof this.#name === "string" && !isWellFormedWithin(this.#name, MAX_NAME_BYTES)) {
-      this.#reportBypass(`The name is malformed or longer than ${MAX_NAME_BYTES} bytes.`);
+      this.#report("name", `A name that is malformed or longer than ${MAX_NAME_BYTES} bytes is not cached:`);
       return false;
     }
 
     const keys = this.#internals.keysFor(this.#name);
     const settings = resolveCacheSettings(this.#internals, this.#cache.lockOptions);
+    // Nothing would be stored, so the callers would only take turns.
+    if (this.#cache.keep + this.#cache.stale === 0) return false;
+
     const call = this.#createCall(keys, settings, { accept: (text, fence) => this.#accept(text, fence) });
     const waiting = this.#watch(settings, "served", (compute) => this.#waitTwice(call, compute));
     const isAnswered = await keepAlive(settings.waitUntil, waiting);
@@ -92,7 +92,7 @@ export class CachedCall<Value, Result> {
     if (isLockError(error, "TIMEOUT")) throw cacheTimeoutError(error);
     if (!isLockError(error, "BACKEND") && !isLockError(error, "CLOSED")) throw error;
 
-    this.#reportBypass(error.message);
+    this.#report("bypass", "Bypassing the cache for", error.message);
     return false;
   }
 
@@ -168,14 +168,10 @@ export class CachedCall<Value, Result> {
     this.#result = (await this.#cache.flight.decode(text)) as Result;
   }
 
-  #reportBypass(reason: string): void {
-    this.#report("bypass", "Bypassing the cache for", reason);
-  }
-
   /** The caller sees no error, so this is printed even with `onEvent`. The reason may quote a secret part of the name. */
-  #report(kind: string, start: string, reason: string): void {
+  #report(kind: string, start: string, reason = ""): void {
     const name = this.#name.slice(0, MAX_NAME_BYTES);
-    const message = `${start} ${JSON.stringify(name)}: ${reason}`;
+    const message = `${start} ${JSON.stringify(name)}. ${reason}`;
     printLine({ kind, name, message, backendText: reason }, this.#internals.context.clock);
   }
 }

@@ -63,6 +63,7 @@ test("calls that wait during close, and later ones, are answered", async () => {
 
 test.each([
   ["has 1,016 bytes", `logged:${"x".repeat(1009)}`],
+  ["has the words of the report", `logged:1 ${"The name is malformed or longer ".repeat(40)}`],
   ["has a megabyte", `logged:${"a b ".repeat(250_000)}`],
   ["is cut within an emoji", "logged:\ud83d"],
 ])("a name that %s is computed each time", async (_, name) => {
@@ -72,8 +73,19 @@ test.each([
   expect([await cached(locks, name, KEEP, () => 1), await cached(locks, name, KEEP, () => 2)]).toEqual([1, 2]);
 
   expect(network.calls).toEqual([]);
-  expect(scene.lines).toHaveLength(1);
+  expect(scene.lines).toEqual([expect.stringContaining("longer than 1015 bytes")]);
   expect(scene.lines[0]?.length).toBeLessThan(1200);
+});
+
+test("with nothing to keep, callers do not take turns", async () => {
+  const scene = new CacheScene();
+  const source = scene.source(1000, "rates");
+
+  const answers = await scene.callSteadily(5, 0, () => cached(scene.open().locks, NAME, { keep: 0 }, source));
+
+  expect(valuesOf(answers)).toEqual(Array(5).fill("rates"));
+  expect(longestOf(answers)).toBe(1000);
+  expect(scene.lines).toEqual([]);
 });
 
 test("a name with 1,015 bytes is cached and refreshed", async () => {

@@ -39,7 +39,7 @@ test("a source that refuses gets 6 of 300 stale hits in 30 seconds, and the resu
   expect(valuesOf(answers)).toEqual(Array(300).fill("old"));
   expect(scene.sourceCalls).toBe(6);
   expect(scene.lines).toHaveLength(3);
-  expect(scene.lines[0]).toMatch(/refresh.*"logged:rates": HTTP 429/);
+  expect(scene.lines[0]).toMatch(/refresh.*"logged:rates"\. HTTP 429/);
 });
 
 test.each([
