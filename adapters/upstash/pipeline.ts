@@ -71,7 +71,7 @@ export function createPipeliningSender(api: RestApi): SendCommand {
     const [first] = batch as [QueuedCommand];
     requestsInFlight++;
     if (batch.length > 1) await new Pipeline(api, batch).send(resender);
-    else await sendAlone(api, first).then(first.resolve, first.reject);
+    else await api.sendCommand(first.words, first.signal).then(first.resolve, first.reject);
     requestsInFlight--;
   }
 
@@ -123,10 +123,6 @@ function hasLargeResult({ words }: QueuedCommand): boolean {
   if (result.length > MAX_RESULT_BYTES) return true;
   if (result.length * MAX_BYTES_PER_CHARACTER <= MAX_RESULT_BYTES) return false;
   return new TextEncoder().encode(result).length > MAX_RESULT_BYTES;
-}
-
-function sendAlone(api: RestApi, { words, signal }: QueuedCommand): Promise<unknown> {
-  return api.sendCommand(words, signal);
 }
 
 /** One batch of commands, from its first request until each of them has settled or is sent alone. */
@@ -217,7 +213,7 @@ class Pipeline {
   #sendOneByOne(): void {
     this.#leaveOutOvertaken();
     for (const command of this.#waiting) {
-      sendAlone(this.#api, command).then(command.resolve, (error) => this.#fail(command, error));
+      this.#api.sendCommand(command.words, command.signal).then(command.resolve, (error) => this.#fail(command, error));
     }
   }
 
