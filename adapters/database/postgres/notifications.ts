@@ -1,6 +1,7 @@
 import type { Wakeups } from "../../../src/api/transport.ts";
 import { type CreateSubscriber, subscriptionsOf } from "../../support/subscriptions.ts";
 import { withTimeLimit } from "../../support/timers.ts";
+import type { Query } from "../query.ts";
 
 /** A pg pool, which has what is needed to open a dedicated connection. */
 export interface PoolWithClientClass {
@@ -21,8 +22,6 @@ export interface ListenClient {
   listen(channel: string, onMessage: (text: string) => void, onListen: () => void): Promise<{ unlisten(): unknown }>;
 }
 
-type SendQuery = (text: string, values: string[]) => Promise<unknown>;
-
 const ECHO_CHANNEL = "holdfast:echo";
 
 /** The timeout for the echo, and how long waiters poll if it does not arrive, in milliseconds. */
@@ -32,7 +31,7 @@ const POLL_FOR = 600_000;
 const NO_ECHO = "LISTEN receives no notifications on this connection";
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
-export function createPgWakeups(pool: PoolWithClientClass, send: SendQuery): Wakeups {
+export function createPgWakeups(pool: PoolWithClientClass, send: Query): Wakeups {
   return createEchoTestedWakeups(pool, send, ({ onMessage, onEnded }) => {
     const connection = new pool.Client(pool.options);
     connection.on("notification", ({ channel, payload }) => onMessage(channel, payload));
@@ -55,7 +54,7 @@ export function createPgWakeups(pool: PoolWithClientClass, send: SendQuery): Wak
   });
 }
 
-export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wakeups {
+export function createPostgresJsWakeups(sql: ListenClient, send: Query): Wakeups {
   return createEchoTestedWakeups(sql, send, ({ onMessage }) => {
     const channels = new Map<string, ReturnType<ListenClient["listen"]>>();
 
@@ -89,7 +88,7 @@ export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wak
  * Behind a pooler that shares connections, LISTEN succeeds but receives nothing. So each connection must receive an
  * echo first.
  */
-function createEchoTestedWakeups(client: object, send: SendQuery, connect: CreateSubscriber): Wakeups {
+function createEchoTestedWakeups(client: object, send: Query, connect: CreateSubscriber): Wakeups {
   let pollUntil = 0;
   const open: CreateSubscriber = ({ onMessage, onEnded }) => {
     if (Date.now() < pollUntil) throw new Error(NO_ECHO);
