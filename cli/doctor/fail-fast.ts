@@ -2,7 +2,7 @@ import type { RedisConnection } from "../connect/connection.ts";
 import { errorText } from "../errors.ts";
 
 /** A connection that stops sending after the first command that gets no response. */
-export interface FailFastConnection extends Pick<RedisConnection, "transport" | "command"> {
+export interface FailFastConnection extends RedisConnection {
   /** Why that command got no response, or undefined if all of them got one. */
   outage(): string | undefined;
   /**
@@ -12,7 +12,8 @@ export interface FailFastConnection extends Pick<RedisConnection, "transport" | 
   sendAnyway(name: string, ...args: string[]): void;
 }
 
-export function withFailFast({ transport, command, isServerError }: RedisConnection): FailFastConnection {
+export function withFailFast(connection: RedisConnection): FailFastConnection {
+  const { transport, command, isServerError } = connection;
   let outage: Error | undefined;
 
   function unlessDown<Args extends unknown[]>(send: (...args: Args) => Promise<unknown>) {
@@ -31,6 +32,7 @@ export function withFailFast({ transport, command, isServerError }: RedisConnect
 
   const { set, eval: run, getMany } = transport;
   return {
+    ...connection,
     transport: {
       ...transport,
       set: unlessDown(set),
