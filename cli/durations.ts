@@ -13,7 +13,6 @@ function rejectIfAmbiguous(flag: string, text: string): void {
   throw usageError(`${flag} ${bare} is ambiguous. Write ${bare}s for seconds, or ${bare}ms for milliseconds.`);
 }
 
-/** Converts a CLI duration to a library option. */
 export function durationOption(flag: string, text: string): number | string {
   rejectIfAmbiguous(flag, text);
   return /^(forever|infinity)$/i.test(text.trim()) ? Infinity : text;

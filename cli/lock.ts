@@ -7,7 +7,6 @@ import { releaseUnused } from "./release.ts";
 import { inSession } from "./session.ts";
 import { InterruptedError } from "./signals.ts";
 
-/** The unparsed options of `lock`. */
 export interface LockOptions extends SharingFlags {
   wait: string;
   owner?: string;

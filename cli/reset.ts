@@ -11,13 +11,11 @@ import { inSession, type Session } from "./session.ts";
 import { prepareShardWarning } from "./shards.ts";
 import { formatLockTable } from "./status.ts";
 
-/** The options of `reset`. */
 interface ResetOptions {
   all?: boolean;
   yes?: boolean;
 }
 
-/** What the steps of a reset share. */
 interface Context {
   globalOptions: GlobalOptions;
   session: Session;

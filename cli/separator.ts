@@ -5,7 +5,6 @@ import { usageError } from "./exits.ts";
 export const MISSING_SEPARATOR =
   "expected -- before COMMAND. Usage: holdfast run NAME -- COMMAND [ARGUMENT…]. Yarn 1 and npm exec need another -- directly after holdfast.";
 
-/** Returns the arguments after `--`. */
 export function commandAfterDashes(args: readonly string[], name: string, command: readonly string[]): string[] {
   const dashes = args.indexOf("--");
   const rest = dashes < 0 ? [] : args.slice(dashes + 1);

@@ -81,7 +81,6 @@ export function parseSharedRead(rows: unknown[], keys: number): (Row | undefined
     .map((row) => (pickColumns(row, "state")[0] === OMITTED_STATE ? undefined : parseRow(row)));
 }
 
-/** The `outcome` column of a write. */
 export type WriteOutcome = "written" | "guarded" | "conflict";
 
 /** SQLite reports a conflict by returning no row. */

@@ -60,7 +60,6 @@ export class Client {
     this.#client = client;
   }
 
-  /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
     const response = await this.#runWithTimeLimit(command).catch((error) => Promise.reject(withAdvice(error)));
 

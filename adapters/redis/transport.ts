@@ -13,7 +13,6 @@ import { clusterNotReadyError, translateClientError } from "./errors.ts";
  */
 const SENT_SCRIPTS = /* @__PURE__ */ new WeakMap<object, Set<string>>();
 
-/** Builds a transport from a function that sends commands through `client`. */
 export function createRedisTransport(client: object, send: SendCommand): Transport {
   return createTcpTransport(createRedisSenders(client, send));
 }

@@ -9,13 +9,11 @@ import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
 /** The JavaScript port of a script, bound to its keys and arguments. Returns the script's reply. */
 export type BoundScript = (store: Keyspace) => unknown;
 
-/** The prefix of the lock's own entry. */
 export const LOCK_ENTRY_PREFIX = "";
 
 /** The prefix of the entry that lists the lock's last receipts. */
 export const RECEIPTS_PREFIX = "receipts:";
 
-/** An entry that has not expired. */
 interface LiveEntry {
   value: string;
   /** In milliseconds since 1970. */

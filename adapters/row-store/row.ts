@@ -53,7 +53,6 @@ export const HOUR = 3_600_000;
 /** When the row was reserved, in milliseconds since 1970. */
 export const reservationTimeOf = ({ reservedAt }: Pick<Row, "reservedAt">): number => Math.abs(reservedAt);
 
-/** Whether the row's last reservation is a `preempting` one. */
 export const isPreempted = ({ reservedAt }: Row): boolean => reservedAt < 0;
 
 export function isReserved(row: Row): boolean {

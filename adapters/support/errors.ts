@@ -19,5 +19,4 @@ export const SPENDING_CAP: { pattern: RegExp; hint: string } = {
   hint: "Raise the spending cap of this account",
 };
 
-/** The hint for a row or value that is over the backend's size limit. */
 export const TOO_LARGE_HINT = "Use a shorter lock name or a smaller result";

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Rejects if `work` takes longer than `ms`. */
 export async function withTimeout<T>(ms: number, work: Promise<T>): Promise<T> {
   const controller = new AbortController();
   const timeout = sleep(ms, undefined, { signal: controller.signal }).then(() => {

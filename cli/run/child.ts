@@ -29,7 +29,6 @@ const MAX_DRAIN_TIME = 60_000;
 /** How often to check on a leftover that is draining a pipe, in milliseconds. */
 const DRAIN_POLL_INTERVAL = 50;
 
-/** How the command exited. */
 export interface CommandResult {
   code: number | null;
   signal: NodeJS.Signals | null;
@@ -60,14 +59,12 @@ export interface SupervisorOptions {
   end?: Turn["end"];
   /** The command has exited, and its remaining processes are about to be terminated. */
   onLeftBehind(status: ExitStatus): void;
-  /** The lock could not be released. */
   onUnreleased(): void;
   onWatchdogLost(): void;
 }
 
 type ExitStatus = Pick<CommandResult, "code" | "signal">;
 
-/** A command that has been spawned. */
 interface SpawnedCommand {
   exited: Promise<ExitStatus>;
   group: Group;

@@ -30,7 +30,6 @@ export function includes(text: string, part: string, what: string): void {
   ok(text.includes(part), `${what}: expected ${show(part)} in ${show(text)}`);
 }
 
-/** Asserts that a promise rejects, and returns the reason. */
 export async function rejects(promise: Promise<unknown>, what: string): Promise<unknown> {
   let value: unknown;
   try {

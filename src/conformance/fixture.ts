@@ -9,7 +9,6 @@ export interface Fixture {
   /** A second transport for the same backend. */
   readonly otherTransport: Transport;
   readonly prefix: string;
-  /** Whether the locks use a quorum. */
   readonly isQuorum: boolean;
   /** Locks that use `transport`. */
   readonly locks: Locks;

@@ -9,7 +9,6 @@ export interface Metrics {
   recordWait(seconds: number, attributes: Attributes): void;
   /** Records how long a lock was held, by outcome. */
   recordHold(seconds: number, attributes: Attributes): void;
-  /** Increments or decrements the number of locks currently held. */
   changeHeldCount(change: 1 | -1, attributes: Attributes): void;
   event(event: LockEvent, attributes: Attributes): void;
 }

@@ -7,7 +7,6 @@ import { codeOf } from "../errors.ts";
 import { type Client, limitConcurrency, type Query } from "../query.ts";
 import { isReadOnly } from "./errors.ts";
 
-/** What a MySQL driver has to provide. */
 export interface Driver {
   /** The default database of its connections. */
   database: string | undefined;

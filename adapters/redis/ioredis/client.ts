@@ -50,7 +50,6 @@ export function isCluster(client: IoredisClient): client is IoredisCluster {
   return "nodes" in client;
 }
 
-/** Returns one client for each primary. */
 export function primariesOf(client: IoredisClient): IoredisClient[] {
   return isCluster(client) ? client.nodes("master") : [client];
 }

@@ -86,7 +86,6 @@ export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
   if (cluster.nodes("master").length === 0) throw removedNodeError();
 }
 
-/** Returns one transport for each shard. */
 export function createShardTransports(cluster: IoredisCluster): Transport[] {
   if (cluster.status === "end" || !hasSlotMap(cluster)) return cluster.nodes("master").map(createClientTransport);
   return listShards(cluster).map((shard) => createShardTransport(cluster, shard));

@@ -92,7 +92,6 @@ interface UncheckedClient {
   _mgr?: unknown;
 }
 
-/** Throws if locks cannot work with this client. */
 export function assertUsable(client: object): void {
   const { sendCommand, then, _keyPrefix, _mgr }: UncheckedClient = client ?? {};
   if (then) throw new TypeError("nodeRedis() expects a client but got a promise. Add await before connect().");

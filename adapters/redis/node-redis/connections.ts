@@ -12,7 +12,6 @@ import {
   STRING_REPLIES,
 } from "./client.ts";
 
-/** A client that can be duplicated. */
 interface OriginalClient {
   options?: { socket?: object };
   duplicate(options: object): DuplicateClient;

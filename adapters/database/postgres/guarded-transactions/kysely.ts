@@ -17,7 +17,6 @@ interface KyselyConnection {
   streamQuery(query: CompiledQuery, ...more: unknown[]): unknown;
 }
 
-/** Wraps raw SQL as a compiled Kysely query. */
 export const toCompiledQuery = (sql: string): CompiledQuery => ({
   sql,
   parameters: [],

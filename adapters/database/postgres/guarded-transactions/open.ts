@@ -38,7 +38,6 @@ interface AnyClient extends PgPool, Record<"begin" | "transaction", BeginTransac
   session?: { client: PgPool };
 }
 
-/** Returns a function that opens a transaction with this client. */
 export function createTransactionOpener(given: object): (work: TransactionBody) => Promise<unknown> {
   const db = given as AnyClient;
   const has = createMethodCheck(given);
