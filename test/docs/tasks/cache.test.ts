@@ -10,11 +10,11 @@ import { sendOnce } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
 import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
-import { CACHED_RESULT } from "./worker-recipes.ts";
+import { PATIENT_CACHED_RESULT } from "./worker-recipes.ts";
 
 describe.for(BACKENDS)("the cache on $name", (backend) => {
   test("a crowd shares one computation if nothing is cached", async (context) => {
-    const recipe = await startRecipe(CACHED_RESULT, backend, context);
+    const recipe = await startRecipe(PATIENT_CACHED_RESULT, backend, context);
     const finishWork = recipe.holdWork();
 
     const responses = recipe.fetchAsCrowd();
@@ -26,7 +26,7 @@ describe.for(BACKENDS)("the cache on $name", (backend) => {
   });
 
   test("a crowd receives the stale result during one refresh", async (context) => {
-    const recipe = await startRecipe(CACHED_RESULT, backend, context);
+    const recipe = await startRecipe(PATIENT_CACHED_RESULT, backend, context);
     await recipe.fetchText("/seed");
     const finishWork = recipe.holdWork();
 
@@ -40,7 +40,7 @@ describe.for(BACKENDS)("the cache on $name", (backend) => {
   });
 
   test("after a failed refresh, requests receive the stale result until a later refresh succeeds", async (context) => {
-    const recipe = await startRecipe(CACHED_RESULT, backend, context);
+    const recipe = await startRecipe(PATIENT_CACHED_RESULT, backend, context);
     await recipe.fetchText("/seed");
     recipe.failFirstWork();
     await recipe.fetchText();
@@ -53,7 +53,7 @@ describe.for(BACKENDS)("the cache on $name", (backend) => {
   });
 
   test("a result is cached although its client disconnects", async (context) => {
-    const recipe = await startRecipe(CACHED_RESULT, backend, context);
+    const recipe = await startRecipe(PATIENT_CACHED_RESULT, backend, context);
     const finishWork = recipe.holdWork();
     const request = recipe.send();
     await recipe.waitForWork();

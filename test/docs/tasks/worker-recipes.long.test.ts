@@ -4,7 +4,7 @@ import { describe, test } from "vitest";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
 import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
 import { testOutage } from "../../support/worker-recipes/outages.ts";
-import { CACHED_RESULT, IDEMPOTENCY } from "./worker-recipes.ts";
+import { CACHED_RESULT, IDEMPOTENCY, PATIENT_CACHED_RESULT } from "./worker-recipes.ts";
 
 const RECIPES = [{ title: "idempotency keys", sample: IDEMPOTENCY, inOutage: "503 Try again later" }];
 
@@ -27,7 +27,6 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
       await recipe.waitForRequests(CROWD_SIZE);
 
       await recipe.startOutage(outage);
-      await recipe.waitForWork(CROWD_SIZE);
       finishWork();
 
       for (const response of await responses) context.expect(response).toMatch(/^200 result/);
@@ -64,7 +63,7 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
   });
 
   test("the cache: a crowd gives up after the work has timed out twice", async (context) => {
-    const recipe = await startRecipe(CACHED_RESULT, backend, context);
+    const recipe = await startRecipe(PATIENT_CACHED_RESULT, backend, context);
     recipe.holdWork();
 
     context.expect(await recipe.fetchAsCrowd()).toContain("500 SingleFlightError");

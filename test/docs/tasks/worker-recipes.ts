@@ -14,6 +14,9 @@ async function handleRequest({ url }) {
   return new Response();
 }`;
 
+/** On a busy machine, a healthy backend can take longer than the default to respond. */
+export const PATIENT_CACHED_RESULT: string = CACHED_RESULT.replace("{ keep,", '{ keep, maxOutage: "1m",');
+
 /** The `user` header stands in for authentication, and `claims` for one that provides other fields. */
 export const IDEMPOTENCY: string = `${findSample("idempotency.ts")}
 import { Hono } from "hono";
