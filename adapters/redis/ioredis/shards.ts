@@ -64,8 +64,16 @@ function createShardTransport(cluster: Cluster, shard: Shard): Transport {
   });
 }
 
-/** It only fails one attempt, and the next one asks another random node. */
 const removedNodeError = () => new Error("the client has asked a node that is no longer in the cluster");
+
+/** The client asks a random node. One that was removed may still run, and then has no slots. */
+async function fetchSlots(cluster: Cluster): Promise<SlotRange[]> {
+  for (const node of [cluster, ...cluster.nodes("master")]) {
+    const ranges = (await node.call("CLUSTER", "SLOTS")) as SlotRange[];
+    if (ranges.length > 0) return ranges;
+  }
+  throw removedNodeError();
+}
 
 /** An idle client does not learn of a new shard by itself. */
 export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
@@ -74,9 +82,7 @@ export async function reloadSlots(cluster: IoredisCluster): Promise<void> {
   if (cluster.slots.length === 0) return;
 
   // Ask first, because a reload opens a connection, which a full server refuses and a hung replica delays.
-  const ranges = (await cluster.call("CLUSTER", "SLOTS")) as SlotRange[];
-  if (ranges.length === 0) throw removedNodeError();
-
+  const ranges = await fetchSlots(cluster);
   const known = new Set(listShards(cluster).map(({ address }) => address));
   if (ranges.every(([_first, _last, [host, port]]) => known.has(`${host}:${port}`))) return;
 

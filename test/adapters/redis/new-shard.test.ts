@@ -147,6 +147,21 @@ describe.for([
   });
 });
 
+test("list() on ioredis needs no retry although most of the nodes that it knows were removed", async () => {
+  const nodes = [await startOnlyShard()];
+  for (const key of ["lock:a", "lock:b", "lock:c"]) nodes.push(await addShardFor(key, ...nodes));
+  const [kept, ...removed] = nodes as [RedisServer, ...RedisServer[]];
+  const transport = await connectIoredis(Cluster, kept);
+  const id = await sendOnce(kept.url, "CLUSTER", "MYID");
+  for (const { url } of removed) await sendOnce(url, "CLUSTER", "RESET", "SOFT");
+  for (const key of ["lock:a", "lock:b", "lock:c"]) {
+    await sendOnce(kept.url, "CLUSTER", "SETSLOT", `${slotOf(key)}`, "NODE", id);
+  }
+
+  // Each attempt starts at a random node.
+  for (let attempt = 0; attempt < 10; attempt++) await expect(transport.refreshNodes?.()).resolves.toBeUndefined();
+});
+
 test("list() on node-redis rejects if its only node was removed", async () => {
   const node = await startOnlyShard();
   const locks = createLocks(await connectNodeRedis(node));
