@@ -12,7 +12,7 @@ const REDIS_CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
   [PLAN_LIMIT, "Upgrade the plan of this database, or raise its budget"],
   [/max number of clients/, "Close unused connections, or raise maxclients"],
   [/^HTTP 429/, "Send fewer requests, or try again later"],
-  [/^HTTP 5\d\d/, "Try again later, and check the status of Upstash and of any proxy in front of it"],
+  [/^HTTP 5(?!30)\d\d/, "Try again later, and check the status of Upstash and of any proxy in front of it"],
   [REDIS_SELECT_FAILED, "Remove the database number from the URL, or grant this user +select"],
   [
     /self.signed certificate|unable to (verify the first|get (local )?issuer) certificate/,

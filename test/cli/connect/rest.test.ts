@@ -9,6 +9,7 @@ test.for([
   { status: 429, body: '{"error":"Not now"}', expected: /HTTP 429: Not now\b.*Send fewer requests/s },
   { status: 500, body: '{"error":"Not now"}', expected: /HTTP 500: Not now\b.*Try again later/s },
   { status: 502, body: "<html>", expected: /HTTP 502: Upstash or a gateway is unavailable.*Try again later/s },
+  { status: 530, body: "<html>", expected: /HTTP 530(?!.*Try again later).*URL/s },
   { status: 400, body: '{"error":"ERR no"}', expected: /(?<!HTTP 400: )ERR no/ },
 ])("doctor reports HTTP $status with $body", async ({ status, body, expected }) => {
   const server = await serveHttp(async (_request, _body, response) => response.writeHead(status).end(body));
