@@ -46,6 +46,13 @@ test("the variable also counts in an --env-file, and on Upstash", async () => {
   expect(await holdfast(["status", "--env-file", file])).toMatchObject(REFUSAL);
 });
 
+test.for(["lock:", ""])("an --env-file's prefix counts although the shell's is %j", async (LOCK_PREFIX) => {
+  const file = freshFile();
+  writeFileSync(file, `REDIS_URL=${inject("redisUrl")}\nLOCK_PREFIX=lock-staging:`);
+
+  expect(await holdfast(["status", fresh(), "--env-file", file], { LOCK_PREFIX })).toMatchObject(REFUSAL);
+});
+
 test.for([
   { variable: "", flags: [] },
   { variable: "lock:", flags: [] },
