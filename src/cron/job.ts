@@ -2,10 +2,10 @@
 import { LockOptionsError } from "../api/errors.ts";
 import type { Locks } from "../api/locks.ts";
 import type { AcquireOptions } from "../api/options.ts";
-import { type Context, internalsOf } from "../core/context.ts";
+import { type Context, type Internals, internalsOf } from "../core/context.ts";
 import { withErrorsIgnored } from "../core/ignore-errors.ts";
 import { hasMethod, isResponse, lazyKindOf } from "../core/lease/work-shapes.ts";
-import type { Settings } from "../core/settings.ts";
+import { type Settings, SOLE_HOLDER } from "../core/settings.ts";
 import { rejectOption } from "../core/validation.ts";
 import type { Keys } from "../protocol/keys.ts";
 import type { ScheduledLease } from "./types.ts";
@@ -15,18 +15,14 @@ export const MAX_POLL_DELAY = 45_000;
 
 /** These override the instance's defaults, which could skip a run, delay the next one or let two overlap. */
 export const FIXED_OPTIONS: AcquireOptions = {
+  ...SOLE_HOLDER,
   maxOutage: Infinity,
   maxAttempts: Infinity,
   // Steep, because every instance waits, perhaps for many minutes.
   retry: { min: 200, max: MAX_POLL_DELAY, factor: 1.5, jitter: 0.5 },
-  minHold: 0,
-  renew: true,
   fence: true,
   // Polls without pub/sub or the wait queue.
   fair: false,
-  mode: "exclusive",
-  limit: 1,
-  steal: false,
 };
 
 export type JobFunction = (lease: ScheduledLease) => unknown;
@@ -37,7 +33,7 @@ export interface Job {
   /** Each run has its own `wait`. */
   readonly settings: Settings;
   readonly work: JobFunction;
-  readonly watch: ReturnType<typeof internalsOf>["watch"];
+  readonly watch: Internals["watch"];
 }
 
 export function createJob(locks: Locks, caller: string, name: string, lockOptions: object, work: JobFunction): Job {

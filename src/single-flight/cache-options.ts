@@ -2,7 +2,7 @@ import { LockOptionsError } from "../api/errors.ts";
 import type { AcquireOptions, Duration, WaitUntil } from "../api/options.ts";
 import { DEFAULT_RETRY } from "../core/backoff.ts";
 import type { Internals } from "../core/context.ts";
-import type { Settings } from "../core/settings.ts";
+import { type Settings, SOLE_HOLDER } from "../core/settings.ts";
 import { readDuration, readObject, rejectIfSeconds, rejectUnsupported } from "../core/validation.ts";
 import { type FlightSettings, MONTH, readFlightOptions, readKeep } from "./options.ts";
 
@@ -60,9 +60,6 @@ export interface CacheSettings<Value, Result> {
 const CACHE_OPTIONS = ["keep", "stale", "encode", "decode", "ttl", "maxHold", "maxOutage", "waitUntil"];
 const USE_SINGLE_FLIGHT = "Use singleFlight() for that.";
 
-/** Whatever the instance's defaults, one caller computes under a renewed lease, and the others keep waiting. */
-const FIXED_OPTIONS: AcquireOptions = { limit: 1, mode: "exclusive", steal: false, fence: true, minHold: 0 };
-
 const WHY_LOST: Settings["whyLost"] = {
   expired: 'it expired. Increase "ttl", or avoid blocking the event loop',
   "max-hold": 'the work took longer than "maxHold". Give it a timeout, or increase "maxHold"',
@@ -84,7 +81,7 @@ export function readCacheOptions<Value, Result>(options: CachedOptions<Value, Re
     stale,
     maxHold: readDuration("maxHold", maxHold, 1, Infinity),
     flight: readFlightOptions({ keep: `${keep + stale}ms`, encode, decode, onFailure: "fail" }),
-    lockOptions: { ...FIXED_OPTIONS, renew: true, ttl, maxHold, maxOutage, waitUntil },
+    lockOptions: { ...SOLE_HOLDER, fence: true, ttl, maxHold, maxOutage, waitUntil },
   };
 }
 
