@@ -1,15 +1,6 @@
 import { classify, type Failure } from "../backend/failures.ts";
 import { concernsSlots, isTooLarge, isUnrecognized, lacksPermission } from "../backend/redis-errors.ts";
-import type {
-  AcquireStrategy,
-  Attempt,
-  AttemptRequest,
-  Busy,
-  Caller,
-  Claim,
-  Done,
-  PollingPolicy,
-} from "../backend/store.ts";
+import type { AcquireStrategy, Attempt, AttemptRequest, Busy, Caller, Claim, Done } from "../backend/store.ts";
 import type { WaitingCall } from "../core/acquire/poll-delays.ts";
 import type { Context } from "../core/context.ts";
 import { withTimeout } from "../core/send/timers.ts";
@@ -48,13 +39,13 @@ interface ListOptions {
 
 /** The attempts to acquire a list of names with one script. */
 export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
-  readonly #polling: PollingPolicy;
+  readonly #caller: Caller;
   readonly #call: WaitingCall;
   readonly #list: NameList;
   readonly #pollsUntil: number;
 
-  constructor({ polling }: Caller, call: WaitingCall, { list, pollsUntil }: ListOptions) {
-    this.#polling = polling;
+  constructor(caller: Caller, call: WaitingCall, { list, pollsUntil }: ListOptions) {
+    this.#caller = caller;
     this.#call = call;
     this.#list = list;
     this.#pollsUntil = pollsUntil;
@@ -62,7 +53,7 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
 
   /** As for a single name, the release of a `fair` caller or a loop hands the lock over even without pub/sub. */
   get tag(): Tag | undefined {
-    const continuesLoop = (keys: Keys) => this.#polling.continuesLoop(keys);
+    const continuesLoop = (keys: Keys) => this.#caller.polling.continuesLoop(keys);
     return this.#call.settings.fair || this.#list.names.some(continuesLoop) ? QUEUE_TAG : undefined;
   }
 
@@ -132,7 +123,7 @@ export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
     if (waiters) return this.#endAt(busy);
     if (context.clock.monotonic() >= this.#pollsUntil) return this.#endAt(busy);
 
-    const pause = this.#polling.pause();
+    const pause = this.#caller.polling.pause();
     return { ...busy, pause: isNotified(context.store, this.#call.settings) ? pause / NOTIFIED_POLL_RATE : pause };
   }
 

@@ -3,23 +3,14 @@ import { adapterIdentity, backendError, hintFor } from "../../backend/backend-er
 import { classify, type Failure } from "../../backend/failures.ts";
 import type { Holder } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
-import type { Context } from "../context.ts";
 import { emitFailure } from "../failed-event.ts";
-import type { Settings } from "../settings.ts";
+import type { WaitingCall } from "./poll-delays.ts";
 import { timeoutError } from "./timeout-error.ts";
-import type { WaitBudget } from "./wait-budget.ts";
 
 /** The minimum time between two `failed` events of a call that keeps waiting, in milliseconds. */
 const REPORT_INTERVAL = 30_000;
 
 const STALL_HINT = 'The process also stalled until "maxOutage" had passed, so check for a blocked event loop';
-
-interface Subject {
-  keys: Keys;
-  settings: Settings;
-  /** Whom an earlier step of the call has found holding the lock. */
-  holder: Holder | undefined;
-}
 
 /** What the application learns about one wait: all of its events, and the error with which it ends. */
 export class WaitReport {
@@ -31,9 +22,7 @@ export class WaitReport {
   hasWaited = false;
   /** Whether the call has given up because of `maxOutage`. */
   hasReachedLimit = false;
-  readonly #context: Context;
-  readonly #subject: Subject;
-  readonly #budget: WaitBudget;
+  readonly #call: WaitingCall;
   /** The `cause` for a `LockTimeoutError`. Unlike `failure`, it is forgotten once the backend responds. */
   #cause: Failure | undefined;
   /** Whether the call has retried since the last response. One last attempt that the wait cut short is no outage. */
@@ -41,15 +30,14 @@ export class WaitReport {
   #isReported = false;
   #reportedAt = -Infinity;
 
-  constructor(context: Context, subject: Subject, budget: WaitBudget) {
-    this.#context = context;
-    this.#subject = subject;
-    this.#budget = budget;
-    this.holder = subject.holder;
+  /** `holder` is whom an earlier step of the call has found holding the lock. */
+  constructor(call: WaitingCall, holder: Holder | undefined) {
+    this.#call = call;
+    this.holder = holder;
   }
 
   /** One attempt can acquire other locks with its own. */
-  onAcquired(keys: Keys = this.#subject.keys): void {
+  onAcquired(keys: Keys = this.#call.keys): void {
     this.#emitProgress("acquired", keys);
   }
 
@@ -61,16 +49,16 @@ export class WaitReport {
     const isFirst = !this.hasWaited;
     this.hasWaited = true;
     this.holder = holder;
-    if (isFirst) this.#emitProgress("waiting", holder.keys ?? this.#subject.keys);
+    if (isFirst) this.#emitProgress("waiting", holder.keys ?? this.#call.keys);
   }
 
   #emitProgress(type: "waiting" | "acquired", keys: Keys): void {
-    const { emit, clock, hasOnEvent } = this.#context;
+    const { emit, clock, hasOnEvent } = this.#call.context;
     if (!hasOnEvent) return;
 
-    const { settings } = this.#subject;
-    const { calledAt, requestsSent } = this.#budget;
-    emit({ type, name: keys.name, ms: clock.monotonic() - calledAt, attempts: requestsSent, owner: settings.owner });
+    const { settings, budget } = this.#call;
+    const ms = clock.monotonic() - budget.calledAt;
+    emit({ type, name: keys.name, ms, attempts: budget.requestsSent, owner: settings.owner });
   }
 
   record(failure: Failure): void {
@@ -80,7 +68,7 @@ export class WaitReport {
 
   recordLateGrant(): void {
     const hint =
-      adapterIdentity(this.#context.store.transport).advice ?? 'Increase "ttl" or avoid blocking the event loop';
+      adapterIdentity(this.#call.context.store.transport).advice ?? 'Increase "ttl" or avoid blocking the event loop';
     this.record({ ...classify("the lock expired before the response arrived"), hint });
   }
 
@@ -100,9 +88,9 @@ export class WaitReport {
   }
 
   #withHintOnWait(failure: Failure): Failure {
-    const { settings } = this.#subject;
+    const { settings, budget } = this.#call;
     const { maxOutage = Infinity, commandTimeout } = settings;
-    const wait = this.#budget.waits ? settings.wait : Infinity;
+    const wait = budget.waits ? settings.wait : Infinity;
     if (Math.min(wait, maxOutage) >= commandTimeout) return failure;
 
     const option = maxOutage < wait ? "maxOutage" : "wait";
@@ -110,7 +98,7 @@ export class WaitReport {
   }
 
   #withHint(failure: Failure, hint: string): Failure {
-    return { ...failure, hint: `${hintFor(this.#context.store, failure)}. ${hint}` };
+    return { ...failure, hint: `${hintFor(this.#call.context.store, failure)}. ${hint}` };
   }
 
   /** Reports the outage now and then, or a long wait would hide it until it ends. */
@@ -118,14 +106,14 @@ export class WaitReport {
     if (!this.#cause) return;
     this.#hasRetried = true;
 
-    const isDue = this.#context.clock.monotonic() - this.#reportedAt >= REPORT_INTERVAL;
+    const isDue = this.#call.context.clock.monotonic() - this.#reportedAt >= REPORT_INTERVAL;
     if (isDue) this.reportOutage({ retrying: true });
   }
 
   /** Reports that `maxOutage` has run out, and returns the error. */
   giveUp(): LockBackendError {
     // If it ran out while the process was not running, the backend may be healthy.
-    const { isMissedInStall } = this.#budget.outageLimit;
+    const { isMissedInStall } = this.#call.budget.outageLimit;
     if (this.failure && isMissedInStall) this.failure = this.#withHint(this.failure, STALL_HINT);
 
     this.hasReachedLimit = true;
@@ -134,22 +122,15 @@ export class WaitReport {
 
   /** Emits a `failed` event, and returns its error. */
   reportOutage(more?: { retrying: true }): LockBackendError {
-    const { clock, store } = this.#context;
-    const { calledAt, requestsSent } = this.#budget;
+    const { context, keys, budget } = this.#call;
     const failure = this.failure ?? classify("no attempt got a usable response");
-    const error = backendError(store, this.#subject.keys.name, "acquire lock", failure);
+    const error = backendError(context.store, keys.name, "acquire lock", failure);
 
     const repeated = this.#isReported && { repeated: true };
     this.#isReported = true;
-    this.#reportedAt = clock.monotonic();
-    emitFailure(this.#context, this.#subject, {
-      during: "acquire",
-      error,
-      since: calledAt,
-      attempts: requestsSent,
-      ...more,
-      ...repeated,
-    });
+    this.#reportedAt = context.clock.monotonic();
+    const progress = { since: budget.calledAt, attempts: budget.requestsSent };
+    emitFailure(context, this.#call, { during: "acquire", error, ...progress, ...more, ...repeated });
     return error;
   }
 
@@ -157,12 +138,13 @@ export class WaitReport {
   endWithoutGrant(): undefined {
     const { holder } = this;
     if (!holder) throw this.reportOutage();
-    if (this.#subject.settings.ifAvailable) return undefined;
+    const { context, settings, budget } = this.#call;
+    if (settings.ifAvailable) return undefined;
 
-    const { calledAt, requestsSent: attempts } = this.#budget;
-    const isOutOfAttempts = !this.#budget.maySend(1);
+    const { calledAt, requestsSent: attempts } = budget;
+    const isOutOfAttempts = !budget.maySend(1);
     const outage = { cause: this.#cause, hasRetried: this.#hasRetried };
-    const { keys = this.#subject.keys } = holder;
-    throw timeoutError(this.#context, { ...this.#subject, keys, holder, calledAt, attempts, isOutOfAttempts, outage });
+    const { keys = this.#call.keys } = holder;
+    throw timeoutError(context, { keys, settings, holder, calledAt, attempts, isOutOfAttempts, outage });
   }
 }
