@@ -26,7 +26,6 @@ export function addJitter(mean: number, random: number, { jitter }: Backoff = DE
   return mean * (1 + jitter * (2 * random - 1));
 }
 
-/** Coerces a delay to a number that is at least the minimum delay. */
 export function atLeastShortestDelay(delay: number): number {
   return Math.max(SHORTEST_DELAY, Number(delay) || 0);
 }

@@ -22,7 +22,6 @@ export interface Occasion {
     readonly expression: Expression;
     /** Whether the schedule began after the due time. */
     readonly isNew: boolean;
-    /** Whether it has already started the run. */
     readonly hasStarted: boolean;
     /** Whether it is too late to start the run, so that the call only reads the history. */
     readonly isLate: boolean;

@@ -4,7 +4,6 @@ import type { LockStore } from "../backend/store.ts";
 import { MAX_TIMER_SLACK, timerSlack } from "../backend/timer-slack.ts";
 import type { Context } from "../core/context.ts";
 
-/** The timers that fire together. */
 interface TimerGroup {
   /** On the monotonic clock. */
   dueAt: number;

@@ -59,7 +59,6 @@ export class ListScript {
     this.claims = claims;
   }
 
-  /** Whether any of the tokens may hold its lock. */
   get mayHoldLocks(): boolean {
     return this.#copiesInDoubt > 0;
   }

@@ -12,7 +12,6 @@ import type { ListReply, ListScript, NameList } from "./list-script.ts";
 /** How much more often a caller polls if it could be notified, because its requests are not billed. */
 const NOTIFIED_POLL_RATE = 4;
 
-/** A name that another caller holds. */
 export type BusyName = Busy & { keys: Keys };
 
 /**
@@ -24,7 +23,6 @@ export type BusyName = Busy & { keys: Keys };
  */
 export type Obstacle = BusyName | "shorten" | "distrust";
 
-/** How a wait ends at an obstacle. */
 export interface Obstructed extends Done {
   obstacle: Obstacle;
   /** The failure that has caused the obstacle, if any. */

@@ -30,7 +30,6 @@ function timeUntilFree(busy: readonly Reply[], count: number): number {
 /** Why an attempt did not get a majority. */
 type Refusal = Busy | { outcome: "leftover" };
 
-/** One caller's attempts on a quorum. */
 export class QuorumStrategy implements AcquireStrategy {
   readonly #quorum: OpenQuorum;
   readonly #caller: Caller;

@@ -105,7 +105,6 @@ export class SingleBackendStore implements LockStore {
     });
   }
 
-  /** Releases the lock without checking the wait queue. */
   async #releaseWithoutQueue(
     request: ReleaseRequest,
     receipt: Receipt | undefined,

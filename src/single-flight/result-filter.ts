@@ -38,7 +38,6 @@ export class ResultFilter {
     this.#calls = calls;
   }
 
-  /** Whether this reply has a result that ends the wait. */
   accepts({ outcome, fence = 0 }: Reply): boolean {
     return outcome === "kept" && fence > (this.resultsAfter ?? 0);
   }

@@ -53,7 +53,6 @@ async function waitForLock<End extends Done>(acquisition: Acquisition<End>): Pro
   return report.endWithoutGrant();
 }
 
-/** Sleeps until the next attempt, in the way that the last one calls for. */
 function sleepWhileWaiting(
   acquisition: Acquisition<Done>,
   result: AttemptResult,

@@ -101,7 +101,6 @@ export class PollDelays implements PollingPolicy {
     return Math.min(Math.max(delay, addJitter(spread, this.#call.context.clock.random())), this.#longestPause);
   }
 
-  /** Returns the delay that the `retry` option asks for. */
   #askRetry(): number {
     const { context, settings, budget, wait } = this.#call;
     try {

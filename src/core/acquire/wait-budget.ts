@@ -80,7 +80,6 @@ export class WaitBudget {
     return (this.#countEarlierRetries?.() ?? 0) + this.requestsSent;
   }
 
-  /** How far the whole call has come. */
   measureProgress(now: number): WaitProgress {
     return { waited: now - this.calledAt, timeLeft: this.#waitEndsAt - now, requestsSent: this.#requestsOfCall };
   }
@@ -99,7 +98,6 @@ export class WaitBudget {
     return Math.min(this.#waitEndsAt, this.outageLimit.endsAt);
   }
 
-  /** When the caller stops waiting for the current attempt. */
   get attemptEndsAt(): number {
     if (!this.#isExemptFromDeadline) return this.endsAt;
 

@@ -125,7 +125,6 @@ export class HeldLock implements OwnLock {
     return this.#state === "handed over";
   }
 
-  /** Whether the backend has confirmed the release. */
   get isFreed(): boolean {
     return this.#release?.isFreed ?? false;
   }

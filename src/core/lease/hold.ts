@@ -63,7 +63,6 @@ export class Hold implements OwnLease {
     this.#isDeadlineStale = false;
   }
 
-  /** Creates the lease for a single lock that was just acquired. */
   static granted(context: Context, acquired: Acquired, grant: Granted): Hold {
     return new Hold(context, [HeldLock.granted(context, acquired, grant)]);
   }
@@ -77,7 +76,6 @@ export class Hold implements OwnLease {
     return !this.hasEnded && this.#heldLocks < this.locks.length;
   }
 
-  /** Whether the backend has confirmed the release. */
   get isFreed(): boolean {
     return this.locks.every((lock) => lock.isFreed);
   }

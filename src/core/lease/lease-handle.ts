@@ -19,7 +19,6 @@ function refresh<T>(hold: Hold, request: () => Promise<T>): Promise<T> {
   return hold.isUnconfirmed ? confirmRestored(hold, send) : send();
 }
 
-/** The methods of a lease. */
 const METHODS = {
   // Rounds up, so that 0 always means that the lease has ended. The allowance for drift covers the fraction.
   remaining: (hold: Hold) => Math.ceil(hold.timeLeft()),
@@ -53,7 +52,7 @@ const METHODS = {
 const METHOD_LIST = /* @__PURE__ */ Object.entries<(hold: Hold, ...args: never[]) => unknown>(METHODS);
 
 /** Tells the locks that a block is going to release them, and returns the function with which it does so. */
-function enterScope(hold: Hold): Dispose {
+function enterUsingBlock(hold: Hold): Dispose {
   const known = hold.first.usingBlock?.getDisposal();
   if (known) return known;
 
@@ -126,7 +125,7 @@ class LeaseHandle {
 
 /** The accessors go on the prototype, because defining them for each lease would slow down every call. */
 function withDisposal(handle: typeof LeaseHandle): typeof LeaseHandle {
-  const accessors = asyncDisposeAccessors((lease: LeaseHandle) => enterScope(lease[HOLD]()));
+  const accessors = asyncDisposeAccessors((lease: LeaseHandle) => enterUsingBlock(lease[HOLD]()));
   Object.defineProperties(handle.prototype, accessors);
   return handle;
 }

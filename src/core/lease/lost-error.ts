@@ -22,7 +22,6 @@ interface Details {
   cause?: unknown;
 }
 
-/** Creates the error for a lease that has ended. */
 export function lostError(lockName: string, reason: LostReason, { result, why, cause }: Details = {}): LockLostError {
   const text = `Lost lock ${JSON.stringify(lockName)}: ${why ?? EXPLANATIONS[reason]}.`;
   return new LockLostError(text, { lockName, reason, result, ...(!!cause && { cause }) });

@@ -40,7 +40,6 @@ interface EndedLock {
   readonly lostBecause: LostReason | undefined;
   readonly isHandedOver: boolean;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono" | "timeLeft">>;
-  /** Stops waiting for the response to a renewal. */
   cancelRenewal(): void;
   createLostError(reason: LostReason): LockLostError;
   emit(event: LeaseEvent): void;

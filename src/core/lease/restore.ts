@@ -50,7 +50,6 @@ function rejectOtherOwner(token: string, owner: string | undefined): void {
   );
 }
 
-/** Returns the grant for each name of the lease. */
 export function restoredGrants(
   { token, fence, fair }: SerializedLease,
   names: readonly Keys[],

@@ -36,7 +36,6 @@ export interface ResponseLimits {
    * could use another dead connection.
    */
   sentAt?: number;
-  /** When to stop waiting. */
   endsAt: number;
   /** Until when the adapter should keep the request open, if a response is still useful after `endsAt`. */
   usefulUntil?: number | undefined;
