@@ -236,7 +236,7 @@ export class MultiKeyAcquisition {
   #createListAcquisition(list: NameList, pollsUntil: number): Acquisition<Obstructed> {
     return new Acquisition(this.#context, list.names[0] as Keys, this.#settingsPerName, {
       ...this.#startStep(),
-      createStrategy: (caller, call) => new MultiKeyStrategy(caller, call, { list, pollsUntil }),
+      createStrategy: (caller, call) => new MultiKeyStrategy(caller, call, list, pollsUntil),
     });
   }
 

@@ -29,20 +29,15 @@ export interface Obstructed extends Done {
   failure: Failure | undefined;
 }
 
-interface ListOptions {
-  list: NameList;
-  /** Until this time on the monotonic clock, a busy name is polled. */
-  pollsUntil: number;
-}
-
 /** The attempts to acquire a list of names with one script. */
 export class MultiKeyStrategy implements AcquireStrategy<Obstructed> {
   readonly #caller: Caller;
   readonly #call: WaitingCall;
   readonly #list: NameList;
+  /** Until this time on the monotonic clock, a busy name is polled. */
   readonly #pollsUntil: number;
 
-  constructor(caller: Caller, call: WaitingCall, { list, pollsUntil }: ListOptions) {
+  constructor(caller: Caller, call: WaitingCall, list: NameList, pollsUntil: number) {
     this.#caller = caller;
     this.#call = call;
     this.#list = list;

@@ -3,8 +3,6 @@ import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Internals } from "../core/context.ts";
 import type { Settings } from "../core/settings.ts";
 
-const COOLDOWN_SUFFIX = "#cooldown";
-
 /** The range of a cooldown, in milliseconds. One that is shorter than a round trip would never be granted. */
 const MIN_COOLDOWN = 1000;
 const MAX_COOLDOWN = 5000;
@@ -26,5 +24,5 @@ export async function beginCooldown(
   const attempt = { ...settings, ...CHEAPEST_ATTEMPT, ttl };
   // An `acquired` event would never be followed by a release or a loss.
   const withoutEvents = { ...context, emit: () => {} };
-  return !!(await acquire(new Acquisition(withoutEvents, keysFor(name + COOLDOWN_SUFFIX), attempt)));
+  return !!(await acquire(new Acquisition(withoutEvents, keysFor(`${name}#cooldown`), attempt)));
 }
