@@ -21,8 +21,8 @@ const SECRET_PARTS = [
 const PRISMA_ROW = /(` invocation)(?::| in)\n(?:(?!` invocation(?::| in)\n).)*?\}\)?\n\n/gs;
 const COLOR = /\p{Cc}\[[\d;]*m/gu;
 
-/** A stack frame that has a position, but not in a package or the runtime. */
-const APPLICATION_FRAME = /^ +(at(?!.*(?:node_modules|[ (](?:node|ext):)) .+:\d+:\d+\)?)$/gm;
+/** A stack frame that has a position, but not in a package, the runtime or a URL with a login. */
+const APPLICATION_FRAME = /^ +(at(?!.*(?:node_modules|[ (](?:node|ext):|:\/\/[^\s/]*@)) .+:\d+:\d+\)?)$/gm;
 
 /** A message can have any number of lines that resemble frames, but the real ones come last. */
 const MAX_SEARCHED_FRAMES = 100;

@@ -195,15 +195,18 @@ test("a line of the message is not taken for the frame", async () => {
   expect(line).toContain("log.unit.test.ts");
 });
 
-test("a line of the message is not taken for the frame after the job has added a prefix", async () => {
-  const error = new Error("no database\n  at postgres://app:s3cret@db:5432:1");
+test.for([
+  { line: "https://cdn.test/a.js?key=s3cret:1:2", edit: (message: string) => `sync failed: ${message}` },
+  { line: "postgres://app:s3cret@db:5432:1", edit: () => "sync failed" },
+])("$line is not taken for the frame after the job has edited the message", async ({ line, edit }) => {
+  const error = new Error(`no database\n  at ${line}`);
   error.stack = `${error.stack}`;
-  error.message = `sync failed: ${error.message}`;
+  error.message = edit(error.message);
 
-  const line = await logOf(error);
+  const logged = await logOf(error);
 
-  expect(line).not.toContain("s3cret");
-  expect(line).toContain("log.unit.test.ts");
+  expect(logged).not.toContain("s3cret");
+  expect(logged).toContain("log.unit.test.ts");
 });
 
 test("an error that cannot be converted to text is still logged", async () => {
