@@ -1,4 +1,4 @@
-// This folder has what the adapters for Redis over TCP share: script hashes, extra connections and replicas.
+// This folder has what the adapters for Redis over TCP share: EVALSHA, extra connections and replicas.
 import type { Transport } from "../../src/api/transport.ts";
 import { createCommandTransport, encodeScript, type SendCommand, type Senders } from "../support/command.ts";
 import { overtakenByReleaseError, preventResendIfOvertaken } from "../support/open-requests.ts";

@@ -171,7 +171,7 @@ export class CachedCall<Value, Result> {
   /** The caller sees no error, so this is printed even with `onEvent`. The reason may quote a secret part of the name. */
   #report(kind: string, start: string, reason = ""): void {
     const name = this.#name.slice(0, MAX_NAME_BYTES);
-    const message = `${start} ${JSON.stringify(name)}. ${reason}`;
+    const message = `${start} ${JSON.stringify(name)}. ${reason}`.trimEnd();
     printLine({ kind, name, message, backendText: reason }, this.#internals.context.clock);
   }
 }

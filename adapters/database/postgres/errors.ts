@@ -58,7 +58,7 @@ export const errors: DialectErrors = {
   isRejection: (error) => hasFinalSqlState(error) && !codeOf(error).startsWith("57P"),
   // A deadlock, or a strict default isolation level.
   isBusy: (error) => /^(40001|40P01)$/.test(codeOf(error)),
-  isMissing: (error) => /^(42P01|3F000)$/.test(codeOf(error)),
+  isTableMissing: (error) => /^(42P01|3F000)$/.test(codeOf(error)),
   isWriteRefused: (error) => /^(25006|42501)$/.test(codeOf(error)),
   isCreatedByAnother: (error) => /^(23505|42P06|42P07|42710)$/.test(codeOf(error)),
   creationRefusal(error, schema) {

@@ -53,6 +53,6 @@ const sqliteErrorText = (error: unknown): string => codeAndMessageOf(error, CODE
 export const errors: DialectErrors = {
   isBusy: (error) => BUSY.test(sqliteErrorText(error)),
   isRejection: (error) => errors.isBusy(error) || REFUSED.test(sqliteErrorText(error)),
-  isMissing: (error) => /no such table/.test(sqliteErrorText(error)),
+  isTableMissing: (error) => /no such table/.test(sqliteErrorText(error)),
   explain: (error) => withAdvice(error, ADVICE, sqliteErrorText(error)),
 };

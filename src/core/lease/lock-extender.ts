@@ -7,7 +7,7 @@ import { NO_RETRIES, type RetryLimits, withRetries } from "../send/retry.ts";
 import { SerialQueue } from "./serial-queue.ts";
 import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
 
-/** What the extensions need from their lock. */
+/** What the extender needs from its lock. */
 interface Extendable {
   readonly claim: Claim;
   readonly fence: number | undefined;

@@ -7,7 +7,7 @@ import { DAY } from "../duration.ts";
 import type { Settings } from "../settings.ts";
 import type { LeaseEvent } from "./lease-event.ts";
 
-/** What a renewal needs from its lock. */
+/** What the timer needs from its lock. */
 interface Renewable {
   readonly settings: Settings;
   readonly ttl: number;

@@ -1,4 +1,4 @@
-// This folder has the methods that acquire no lock: `query`, `list`, `forceRelease` and `close`.
+// This folder has the methods that create no lease: `query`, `list`, `forceRelease` and `close`.
 import type { LockHolder, LockSnapshot } from "../../api/locks.ts";
 import type { SendRequest } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
