@@ -4,7 +4,7 @@ import { describe, expect, type TestContext, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
 import { cached } from "../../../src/single-flight.ts";
-import { sampleFunction } from "../../support/docs/samples.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { startTcpProxy, type TcpProxy } from "../../support/network/tcp-proxy.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
@@ -95,8 +95,8 @@ async function setUp({ onTestFinished }: TestContext, replicas?: number) {
 
   const fetchRates = vi.fn(async () => RATES);
   const scope = { locks, cached, fetchRates };
-  const getRates = await sampleFunction<(currency: string) => Promise<unknown>>("rates.ts", "getRates", scope);
-  return { proxy, fetchRates, rates: () => getRates("EUR") };
+  const getRates = new AsyncFunction(...Object.keys(scope), `${sampleBody("rates.ts")}return getRates("EUR");`);
+  return { proxy, fetchRates, rates: () => getRates(...Object.values(scope)) };
 }
 
 test.concurrent.for(Object.entries(OUTAGES))(
