@@ -222,12 +222,12 @@ describe("waiting", () => {
     { signal: AbortSignal.abort() },
   ])("the instance's default %o does not apply", async (defaults) => {
     const scene = new CacheScene();
-    const source = scene.source(20_000, "rates");
+    const source = scene.source(15_500, "rates");
 
     const answers = await scene.callSteadily(3, 0, () => cached(scene.open(defaults).locks, NAME, KEEP, source));
 
     expect(valuesOf(answers)).toEqual(["rates", "rates", "rates"]);
-    expect(longestOf(answers)).toBeLessThan(22_000);
+    expect(longestOf(answers)).toBeLessThanOrEqual(16_500);
     expect(scene.sourceCalls).toBe(1);
     expect(lockKeys(scene.store)).toEqual([]);
   });
