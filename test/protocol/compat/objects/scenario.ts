@@ -61,7 +61,7 @@ export async function scenario(version: Version, transport: Transport): Promise<
     await deleteResult(each, "flight");
     results.push(await singleFlight(each, "flight", { keep: "1m" }, () => "a new result"));
 
-    const run = { at: new Date(Date.now() - (Date.now() % 60_000)), owner: "worker 9" };
+    const run = { at: new Date(Math.floor(Date.now() / 60_000) * 60_000), owner: "worker 9" };
     results.push(await lastRun(each, "report"));
     results.push(await runScheduled(each, "report", run, () => {}), await runScheduled(each, "report", run, () => {}));
     results.push((await lastRun(each, "report"))?.owner);
